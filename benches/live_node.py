@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import random
 import socket
 import subprocess
@@ -22,6 +23,7 @@ from rows import Details, figure, print_row
 BATCH, CATEGORIES, LOOKUPS_PER_SECOND = 500, 100, 500
 QUIET_SECONDS, WAIT_SECONDS = 10, 3600
 LOOKUPS_P99 = "lookups p99, ms"
+PID_FILE = "pid"
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 Json = dict[str, Any]
 
@@ -46,6 +48,7 @@ def node(program: str, enabled: bool, sections: str = "") -> Iterator[tuple[str,
         )
         quiet = subprocess.DEVNULL
         process = subprocess.Popen([program, "serve", "--config", config], stdout=quiet, stderr=quiet)
+        Path(folder, PID_FILE).write_text(str(process.pid))
         try:
             while process.poll() is None:
                 try:
@@ -57,6 +60,13 @@ def node(program: str, enabled: bool, sections: str = "") -> Iterator[tuple[str,
         finally:
             process.terminate()
             process.wait()
+
+
+def processor_seconds(data: Path) -> float:
+    """The processor time of the node with this data directory. Its metric has only whole seconds."""
+    pid = data.with_name(PID_FILE).read_text()
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def run(program: str, api: str, line: str, text: str = "") -> None:

@@ -25,7 +25,7 @@ use crate::harness::benchmark::Benchmark;
 use crate::harness::filter::Set;
 
 /// The first five share their servers. Those that write much come last among them.
-pub const ALL: [Benchmark; 31] = [
+pub const ALL: [Benchmark; 32] = [
     population::BENCHMARK,
     lookups::BENCHMARK,
     conversations::BENCHMARK,
@@ -51,6 +51,7 @@ pub const ALL: [Benchmark; 31] = [
     scripted::CONSOLE,
     scripted::RECALL,
     scripted::CUSTOMER_TOKEN,
+    scripted::CACHE_DELAY,
     scripted::ACCOUNTS,
     scripted::ANNOTATION,
     scripted::COMPUTED,

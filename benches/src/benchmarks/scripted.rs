@@ -63,6 +63,12 @@ pub(super) const CUSTOMER_TOKEN: Benchmark = script(
     &[],
     "1,000 customers, each with a token of its own, on 16 connections.",
 );
+pub(super) const CACHE_DELAY: Benchmark = script(
+    ["cache-delay", "The cache of a client"],
+    "benches/cache_delay.py",
+    &[],
+    "The time until the cache of the Python client shows a write, beside a strong read.",
+);
 pub(super) const ACCOUNTS: Benchmark = script(
     ["accounts", "Accounts"],
     "benches/accounts.py",
@@ -79,7 +85,7 @@ pub(super) const COMPUTED: Benchmark = script(
     ["computed", "Computed traits"],
     "benches/computed.py",
     &["4000", "20"],
-    "Preferences with ten computed traits, beside those without.",
+    "Preferences with ten computed traits, beside those without, and with ten segments after a click.",
 );
 pub(super) const TOKENS: Benchmark = script(
     ["tokens", "Tokens of contexts"],

@@ -110,6 +110,16 @@ pub trait Service: Send + Sync {
         async { Ok(profile.await?.into()) }
     }
 
+    /// Stores a computed trait, and warns if it reads nothing. By default it never warns.
+    fn put_checked_computed_trait(
+        &self,
+        name: &str,
+        request: &ComputedTraitRequest,
+    ) -> impl Reply<crate::experience::CheckedComputedTrait> {
+        let stored = self.put_computed_trait(name, request);
+        async { Ok(stored.await?.into()) }
+    }
+
     /// Returns the figures of the population of a query, with some measures by its groups. By
     /// default it reads them one by one.
     fn overview(

@@ -144,6 +144,8 @@ service! {
     fn computed_traits(at: &ReadOptions) -> ComputedTraitsBody;
     fn computed_trait(name: &str, at: &ReadOptions) -> ComputedTraitBody;
     fn put_computed_trait(name: &str, request: &ComputedTraitRequest) -> ComputedTraitBody;
+    fn put_checked_computed_trait(name: &str, request: &ComputedTraitRequest)
+        -> acquaint_api::experience::CheckedComputedTrait;
     fn delete_computed_trait(name: &str) -> ();
     fn segments(at: &ReadOptions) -> SegmentsBody;
     fn segment(name: &str, at: &ReadOptions) -> SegmentBody;

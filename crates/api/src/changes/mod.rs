@@ -7,11 +7,15 @@
 
 mod change;
 mod cursor;
+mod derived;
 mod query;
 mod webhook;
 
 pub use change::{ChangeBody, ChangeCause, ChangeKind, ChangesBody};
 pub use cursor::ChangeCursor;
+pub use derived::{
+    DerivedChange, DerivedChangesBody, DerivedChangesQuery, DerivedCursor, DerivedSections,
+};
 pub use query::ChangesQuery;
 pub use webhook::{
     DeadLetterBody, DeadLettersBody, DeliveriesBody, DeliveryBody, NewWebhookBody, WebhookBody,

@@ -14,7 +14,7 @@ pub const COMPUTED_CONTEXT_FIELD: &str = "computed.context";
 #[serde(deny_unknown_fields)]
 pub struct ComputedTraitRequest {
     /// The events, selected as in a condition: `did`, with `where`, `channel`, `within`, `between`,
-    /// `before` and `after`.
+    /// `before` and `after`. `unless` leaves out those whose value other events have too.
     pub of: Value,
     /// The operator: `count`, `sum`, `mean`, `min`, `max`, `first`, `last`, `most_frequent`,
     /// `unique`, `unique_count` or `recent`.
@@ -62,4 +62,22 @@ pub struct ComputedTraitBody {
 pub struct ComputedTraitsBody {
     /// The traits, sorted by name.
     pub traits: Vec<ComputedTraitBody>,
+}
+
+/// A stored computed trait, with the result of trying it on some customers.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CheckedComputedTrait {
+    /// The definition.
+    #[serde(flatten)]
+    pub definition: ComputedTraitBody,
+    /// The reasons why it reads nothing, such as a property that no customer has.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+}
+
+impl From<ComputedTraitBody> for CheckedComputedTrait {
+    fn from(definition: ComputedTraitBody) -> Self {
+        Self { definition, warnings: Vec::new() }
+    }
 }

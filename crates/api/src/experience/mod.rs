@@ -20,8 +20,8 @@ pub use annotator::{
 };
 pub use catalog::{CatalogBody, CatalogNameBody, CatalogValueBody};
 pub use computed::{
-    COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD, ComputedTraitBody, ComputedTraitRequest,
-    ComputedTraitsBody,
+    COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD, CheckedComputedTrait, ComputedTraitBody,
+    ComputedTraitRequest, ComputedTraitsBody,
 };
 pub use csv::MEMBERS_CSV_HEADER;
 pub use customer::{

@@ -4,7 +4,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 
-use super::ProfileBody;
+use super::{Assurance, KeyLink, ProfileBody};
 
 /// The answer to a lookup, with the members that [`ProfileBody`] lacks.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -20,6 +20,9 @@ pub struct ClaimedProfileBody {
     /// With the story, the time zone of the workspace, unless it is UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
+    /// The time of the response, and the link of the key.
+    #[serde(flatten)]
+    pub assurance: Assurance,
 }
 
 impl ClaimedProfileBody {
@@ -37,18 +40,23 @@ impl<'de> Deserialize<'de> for ClaimedProfileBody {
             #[serde(default)]
             claimed_by: Vec<String>,
             time_zone: Option<String>,
+            valid_until: Option<String>,
+            link: Option<KeyLink>,
+            #[serde(default)]
+            own_messages_only: bool,
         }
 
         let json = Box::<RawValue>::deserialize(deserializer)?;
-        let Claims { claimed_by, time_zone } =
+        let Claims { claimed_by, time_zone, valid_until, link, own_messages_only } =
             serde_json::from_str(json.get()).map_err(D::Error::custom)?;
         let profile = serde_json::from_str(json.get()).map_err(D::Error::custom)?;
-        Ok(Self { profile, claimed_by, time_zone })
+        let assurance = Assurance { valid_until, link, own_messages_only };
+        Ok(Self { profile, claimed_by, time_zone, assurance })
     }
 }
 
 impl From<ProfileBody> for ClaimedProfileBody {
     fn from(profile: ProfileBody) -> Self {
-        Self { profile, claimed_by: Vec::new(), time_zone: None }
+        Self { profile, claimed_by: Vec::new(), time_zone: None, assurance: Assurance::default() }
     }
 }

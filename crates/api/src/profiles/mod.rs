@@ -1,5 +1,6 @@
 //! Profiles, timelines, explanations, facts, findings and identity rules.
 
+mod assurance;
 mod changes;
 mod claims;
 mod doctor;
@@ -24,6 +25,7 @@ mod summary;
 mod trait_rule;
 mod withheld;
 
+pub use assurance::{Assurance, AssuredPreferences, KeyLink, PreferencesQuery};
 pub use changes::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
 pub use claims::ClaimedProfileBody;
 pub use doctor::{DoctorBody, FindingBody, FindingCode};

@@ -68,9 +68,13 @@ impl Caller {
 
     /// Whether the key has this scope, or one that includes it.
     pub fn may(&self, scope: Scope) -> bool {
-        self.scopes.contains(&scope)
-            || (scope == Scope::KeysAdmin && self.scopes.contains(&Scope::ClusterAdmin))
-            || (scope == Scope::ProfilesRead && self.scopes.contains(&Scope::ProfilesMasked))
+        let including: &[Scope] = match scope {
+            Scope::KeysAdmin => &[Scope::ClusterAdmin],
+            Scope::ProfilesRead => &[Scope::ProfilesMasked, Scope::ProfilesProved],
+            Scope::ChangesRead => &[Scope::Export],
+            _ => &[],
+        };
+        self.scopes.contains(&scope) || including.iter().any(|other| self.scopes.contains(other))
     }
 
     /// Fails unless the key has this scope, or one that includes it.
@@ -84,6 +88,20 @@ impl Caller {
     /// Whether the key sees identifiers in masked form only, in every response.
     pub fn is_masked(&self) -> bool {
         !self.scopes.contains(&Scope::ProfilesRead) && self.scopes.contains(&Scope::ProfilesMasked)
+    }
+
+    /// Whether a key that is only claimed gives this caller nothing but its own messages.
+    pub fn demands_proof(&self) -> bool {
+        self.scopes.contains(&Scope::ProfilesProved)
+    }
+
+    /// The same caller with or without this demand. It never gains the right to read by it.
+    pub fn set_demand(&mut self, demands_proof: bool) {
+        if demands_proof && self.may(Scope::ProfilesRead) {
+            Arc::make_mut(&mut self.scopes).insert(Scope::ProfilesProved);
+        } else if self.demands_proof() {
+            Arc::make_mut(&mut self.scopes).remove(&Scope::ProfilesProved);
+        }
     }
 
     /// The caller of a read for one purpose. Without one, those of the key remain.

@@ -17,13 +17,20 @@ pub enum Scope {
     /// every other response, too.
     #[serde(rename = "profiles:masked")]
     ProfilesMasked,
+    /// Look up profiles, and always demand proof: a key that is only claimed gives nothing but
+    /// its own messages. This also holds beside the two scopes above.
+    #[serde(rename = "profiles:proved")]
+    ProfilesProved,
+    /// Follow the ids and sections of changed customers.
+    #[serde(rename = "changes:read")]
+    ChangesRead,
     /// List operator facts.
     #[serde(rename = "facts:read")]
     FactsRead,
     /// Add and undo operator facts.
     #[serde(rename = "facts:write")]
     FactsWrite,
-    /// Export all data.
+    /// Export all data. Includes `changes:read`.
     #[serde(rename = "export")]
     Export,
     /// Import an export: messages with their source and trust, and facts with their author.
@@ -47,11 +54,13 @@ pub enum Scope {
 }
 
 impl Scope {
-    /// Every scope. Callers on loopback have them if no key is configured.
-    pub const ALL: [Self; 12] = [
+    /// Every scope.
+    pub const ALL: [Self; 14] = [
         Self::Ingest,
         Self::ProfilesRead,
         Self::ProfilesMasked,
+        Self::ProfilesProved,
+        Self::ChangesRead,
         Self::FactsRead,
         Self::FactsWrite,
         Self::Export,
@@ -62,6 +71,11 @@ impl Scope {
         Self::KeysAdmin,
         Self::ClusterAdmin,
     ];
+
+    /// The scopes of a caller who may do everything, as on loopback if no key is configured.
+    pub fn unrestricted() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().filter(|scope| *scope != Self::ProfilesProved)
+    }
 
     /// Whether a token with these scopes can create access keys.
     pub fn can_create_keys<'a>(scopes: impl IntoIterator<Item = &'a String>) -> bool {
@@ -75,6 +89,8 @@ impl Scope {
             Self::Ingest => "ingest",
             Self::ProfilesRead => "profiles:read",
             Self::ProfilesMasked => "profiles:masked",
+            Self::ProfilesProved => "profiles:proved",
+            Self::ChangesRead => "changes:read",
             Self::FactsRead => "facts:read",
             Self::FactsWrite => "facts:write",
             Self::Export => "export",

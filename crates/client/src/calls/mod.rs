@@ -1,6 +1,7 @@
 //! The calls of the HTTP API: one method per route.
 
 mod keys;
+pub(crate) mod personalization;
 mod tallies;
 
 use acquaint_api::audit::AuditQuery;

@@ -52,8 +52,8 @@ impl Definitions {
     #[must_use]
     pub fn computing(self, computed: BTreeMap<String, ComputedTrait>) -> Self {
         let mut own = Self::new(self.settings, self.forecast, self.segments);
-        for one in computed.values() {
-            own.watched.entry(one.events.name.plain.clone()).or_default().extend(one.paths());
+        for (events, paths) in computed.values().flat_map(ComputedTrait::selections) {
+            own.watched.entry(events.name.plain.clone()).or_default().extend(paths);
         }
         Self { computed, ..own }
     }
@@ -144,6 +144,14 @@ impl Definitions {
             _ => None,
         });
         Self { previewed: events.collect(), ..self.with(name, condition.clone()) }
+    }
+
+    /// The same for a trial of one computed trait, which needs no other definition.
+    #[must_use]
+    pub fn trying(&self, definition: &ComputedTrait) -> Self {
+        let previewed = definition.selections().map(|(events, _)| events.name.plain.clone());
+        let alone = self.only_computed().computing([(String::new(), definition.clone())].into());
+        Self { previewed: previewed.collect(), ..alone }
     }
 
     /// Checks a new or changed segment against the other definitions and the limits.

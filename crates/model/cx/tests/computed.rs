@@ -138,3 +138,33 @@ fn a_lookup_has_the_touchpoint_of_an_order() {
         json!({"of": {"did": "Order Completed"}, "op": "last", "property": "order.touchpoint"});
     assert_eq!(found(&[order(NOW - DAY, 10)], &last, NOW).value, "order");
 }
+
+#[test]
+fn other_events_take_out_what_they_agree_in() {
+    let view =
+        |hour, id: Json, kind| message(hour * HOUR, "Viewed", json!({"id": id, "kind": kind}));
+    let bought = json!({"order_id": 1, "total": 5, "products": [{"id": "7"}, {"id": "stove"}]});
+    let sent = [
+        view(1, json!(7), "tents"),
+        view(2, json!("lamp"), "lights"),
+        view(3, json!(["stove", "pan"]), "kitchen"),
+        message(4 * HOUR, "Order Completed", bought),
+    ];
+    let value = |unless: &Json, op: &str, property: Option<&str>, now| {
+        let mut definition = json!({"of": {"did": "Viewed", "unless": unless}, "op": op});
+        property.into_iter().for_each(|name| definition["property"] = name.into());
+        found(&sent, &definition, now)
+    };
+    let unless = json!({"did": "Order Completed", "same": "id"});
+    assert_eq!(value(&unless, "unique", Some("id"), NOW).value, json!(["lamp", "pan"]));
+    assert_eq!(value(&unless, "unique", Some("kind"), NOW).value, json!(["lights"]));
+    assert_eq!(value(&unless, "count", None, NOW).value, 1);
+
+    let lately = json!({"did": "Order Completed", "within": "2h"});
+    let before = value(&lately, "unique_count", Some("id"), 5 * HOUR);
+    assert_eq!((before.value, before.next_change), (json!(2), Some(Timestamp(6 * HOUR))));
+    assert_eq!(value(&lately, "unique_count", Some("id"), 6 * HOUR).value, 4);
+    let without_property = json!({"of": {"did": "Viewed", "unless": lately}, "op": "count"});
+    let error = ComputedTrait::parse(&without_property).unwrap_err().to_string();
+    assert!(error.contains("/of/unless/same"), "{error}");
+}

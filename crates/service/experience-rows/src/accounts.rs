@@ -10,6 +10,7 @@
 //! | `n` account | the [`Totals`] of the customers who are no members |
 //! | `v` account, trait, age, profile id | [`Candidate`] |
 //! | `u` account | the progress of the evaluation of its members after a change |
+//! | `l` number | an entry of the [journal](crate::journal) |
 //!
 //! A key has the pseudonym of an account or a trait, never its text: the manifest of RocksDB keeps
 //! keys of deleted files, also after a scrub.
@@ -41,6 +42,7 @@ pub enum Table {
     NonMembers = b'n',
     Candidates = b'v',
     Updates = b'u',
+    Journal = b'l',
 }
 
 /// All that one customer adds to accounts.
@@ -113,6 +115,8 @@ pub struct AccountProgress {
     pub updating_since: Option<Timestamp>,
     /// The account that has the next turn.
     pub next_update: Vec<u8>,
+    /// The number of the next entry of the journal.
+    pub journal: u64,
 }
 
 /// The accounts of a workspace in one state.

@@ -3,21 +3,26 @@
 //! - They share a row with the segments, so no condition ever names a missing trait.
 //! - Values are not stored. A change starts an evaluation only if a condition uses the trait.
 
-use acquaint_access::{Action, Caller, Experience};
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, Experience, Scope};
 use acquaint_api::ErrorCode;
-use acquaint_api::experience::{ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody};
+use acquaint_api::experience::{
+    CheckedComputedTrait, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
+};
 use acquaint_api::limits::SEGMENT_NAME_BYTES_MAX;
 use acquaint_cx::ComputedTrait;
 use acquaint_error::Error;
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals;
-use acquaint_storage::command::COMPUTED_COMMANDS;
+use acquaint_storage::command::{COMPUTED_COMMANDS, PERSONALIZATION_COMMANDS};
 use acquaint_storage::row::ExperienceRow;
 use serde_json::Value;
 
 use crate::Segments;
 use crate::definitions::{is_name, reconfigure, redefine};
 use crate::masks::description;
+use crate::population::Population;
 
 impl Segments {
     /// The computed traits that the caller may read.
@@ -56,12 +61,34 @@ impl Segments {
     ) -> Result<ComputedTraitBody, Error> {
         // An earlier program would refuse the whole settings, and use the defaults.
         proposals::check_allowed(self.local.store(), COMPUTED_COMMANDS)?;
+        if parse(request).is_ok_and(|(definition, _)| definition.has_unless()) {
+            proposals::check_allowed(self.local.store(), PERSONALIZATION_COMMANDS)?;
+        }
         let put = |known: &Experience, next: &mut ExperienceRow| put(known, next, name, request);
         let stored = self.define(caller, Action::PutComputedTrait.on(name), put).await?;
         if stored.evaluated == stored.revision {
             self.catch_up(caller.workspace, Some(stored.revision)).await?;
         }
         Ok(body(&self.local.workspace(caller.workspace)?.experience, name, request.clone()))
+    }
+
+    /// The same, with warnings if it reads nothing in a sample of the customers.
+    pub async fn put_checked_computed_trait(
+        self: &Arc<Self>,
+        caller: &Caller,
+        name: &str,
+        request: &ComputedTraitRequest,
+    ) -> Result<CheckedComputedTrait, Error> {
+        let stored = self.put_computed_trait(caller, name, request).await?;
+        let ((definition, _), proposes) = (parse(request)?, caller.may(Scope::ProfilesRead));
+        let trial = move |all: &Population<'_>| all.try_computed(&definition, proposes);
+        let warnings = self.read_population(caller, Action::ReadComputedTraits, None, trial).await;
+        let mut checked = CheckedComputedTrait::from(stored);
+        // The definition is stored, so an error would mislead.
+        checked.warnings = warnings.unwrap_or_else(|error| {
+            vec![format!("cannot try the definition on customers: {error}")]
+        });
+        Ok(checked)
     }
 
     /// Deletes a computed trait that no condition uses.
@@ -89,8 +116,7 @@ fn put(
             "invalid name: expected 1 to {SEGMENT_NAME_BYTES_MAX} letters, digits, `_` and `-`"
         )));
     }
-    let json = serde_json::to_value(request).map_err(invalid)?;
-    let definition = ComputedTrait::parse(&json).map_err(invalid)?;
+    let (definition, json) = parse(request)?;
     known.definitions.check_computed(name, &definition).map_err(invalid)?;
     let mut stored = known.stored.clone();
     stored.computed.insert(name.to_owned(), json);
@@ -104,6 +130,11 @@ fn put(
         reconfigure(known, next);
     }
     Ok(())
+}
+
+fn parse(request: &ComputedTraitRequest) -> Result<(ComputedTrait, Value), Error> {
+    let json = serde_json::to_value(request).map_err(invalid)?;
+    Ok((ComputedTrait::parse(&json).map_err(invalid)?, json))
 }
 
 fn require_unused(known: &Experience, name: &str) -> Result<(), Error> {

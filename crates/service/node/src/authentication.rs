@@ -14,7 +14,7 @@ use crate::node::DEFAULT_WORKSPACE;
 
 /// The scopes of callers without a key.
 static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
-    LazyLock::new(|| Arc::new(BTreeSet::from(Scope::ALL)));
+    LazyLock::new(|| Arc::new(Scope::unrestricted().collect()));
 
 impl Node {
     /// The caller with this write key.
@@ -22,7 +22,7 @@ impl Node {
         self.local.workspaces().holder_of_write_key(key)
     }
 
-    /// The caller with this token, which is one of the cluster, for one customer, or of the OAuth issuer.
+    /// The caller with a token of the cluster, for one customer, or of the OAuth issuer.
     pub fn authenticate_token(&self, token: &str) -> Option<Caller> {
         let holder = self.holder_of_customer_token(token);
         let holder = holder.or_else(|| self.local.workspaces().holder_of_token(token));

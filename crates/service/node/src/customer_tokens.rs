@@ -1,13 +1,13 @@
 //! Tokens for one customer. Nothing is stored: a token has its grant, encrypted.
 //!
 //! ```text
-//! acqc_ base64url( workspace | nonce | ChaCha20-Poly1305( grant as JSON ) )
+//! acqc_ base64url( workspace | nonce | ChaCha20-Poly1305( grant ) )
 //! ```
 //!
 //! - The key follows from the secret of the workspace, so every node can open a token.
 //! - Each request authenticates the parent again. A token thus ends with it, and never has more.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Confinement, Disclosure, Scope, Workspace, now};
@@ -20,7 +20,10 @@ use acquaint_error::Error;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_query::profile_key;
 use acquaint_storage::KeyDigest;
+use bincode::config::standard;
+use bincode::serde::{decode_from_slice, encode_to_vec};
 use data_encoding::{BASE64URL_NOPAD, HEXLOWER};
+use parking_lot::RwLock;
 use rand::Rng;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::hmac;
@@ -31,7 +34,7 @@ use crate::Node;
 /// The scopes that such a token can have.
 const SCOPES: [Scope; 3] = [Scope::ProfilesRead, Scope::ProfilesMasked, Scope::Ingest];
 /// It separates the key from all other uses of a workspace's secret, and names the form of a grant.
-const KEY_LABEL: &[u8] = b"acquaint customer token 1";
+const KEY_LABEL: &[u8] = b"acquaint customer token 2";
 
 /// The content of a token.
 #[derive(Serialize, Deserialize)]
@@ -39,19 +42,37 @@ struct Grant {
     parent: Parent,
     customer: String,
     purpose: Option<String>,
-    scopes: BTreeSet<Scope>,
+    /// Whether it has each of [`SCOPES`].
+    scopes: [bool; SCOPES.len()],
     until_ms: i64,
 }
 
 /// The credential that has requested a token.
 #[derive(Serialize, Deserialize)]
 enum Parent {
-    /// An access key, by its digest in base64url.
-    Key(String),
+    /// An access key, by its digest.
+    Key([u8; 32]),
     /// A token of the OAuth issuer.
     Issued(String),
     /// None, as the cluster has no keys.
     Open,
+}
+
+/// The key of each workspace that has used such a token. Deriving it takes longer than opening one.
+#[derive(Default)]
+pub(crate) struct TokenKeys(RwLock<BTreeMap<WorkspaceId, Arc<LessSafeKey>>>);
+
+impl TokenKeys {
+    fn of(&self, workspace: &Workspace) -> Option<Arc<LessSafeKey>> {
+        if let Some(known) = self.0.read().get(&workspace.id) {
+            return Some(Arc::clone(known));
+        }
+        let secret = hmac::Key::new(hmac::HMAC_SHA256, workspace.secret.bytes());
+        let key = UnboundKey::new(&CHACHA20_POLY1305, hmac::sign(&secret, KEY_LABEL).as_ref());
+        let key = Arc::new(LessSafeKey::new(key.ok()?));
+        self.0.write().insert(workspace.id, Arc::clone(&key));
+        Some(key)
+    }
 }
 
 impl Node {
@@ -65,7 +86,7 @@ impl Node {
         let workspace = self.local.workspace(caller.workspace)?;
         let parent = match bearer {
             Some(token) if self.local.workspaces().holder_of_token(token).is_some() => {
-                Parent::Key(BASE64URL_NOPAD.encode(&KeyDigest::of(token).0))
+                Parent::Key(KeyDigest::of(token).0)
             }
             Some(token) if self.issuer.is_some() => Parent::Issued(token.to_owned()),
             _ => Parent::Open,
@@ -79,9 +100,10 @@ impl Node {
             .read(&holder, Action::CreateCustomerToken, move |_, context| context.vertex(&key))
             .await?;
         let mut body = CustomerTokenBody::default();
-        (body.id, body.token) = (token_id(nonce), grant.sealed(&workspace, nonce)?);
+        (body.id, body.token) =
+            (token_id(nonce), grant.sealed(&self.token_keys, &workspace, nonce)?);
         body.expires_at = Timestamp(grant.until_ms).to_string();
-        body.scopes = grant.scopes.iter().map(|scope| scope.as_str().to_owned()).collect();
+        body.scopes = grant.scopes().map(|scope| scope.as_str().to_owned()).collect();
         body.purpose = holder.purposes.first().cloned();
         Ok(body)
     }
@@ -93,17 +115,14 @@ impl Node {
         let (workspace, rest) = bytes.split_first_chunk_mut()?;
         let (nonce, sealed) = rest.split_first_chunk_mut::<NONCE_LEN>()?;
         let workspace = self.local.workspaces().get(WorkspaceId(u32::from_be_bytes(*workspace)))?;
-        let json = key(&workspace)?.open_in_place(
+        let opened = self.token_keys.of(&workspace)?.open_in_place(
             Nonce::assume_unique_for_key(*nonce),
             Aad::empty(),
             sealed,
         );
-        let grant: Grant = serde_json::from_slice(json.ok()?).ok()?;
+        let (grant, _): (Grant, _) = decode_from_slice(opened.ok()?, standard()).ok()?;
         let parent = match &grant.parent {
-            Parent::Key(digest) => {
-                let digest = BASE64URL_NOPAD.decode(digest.as_bytes()).ok()?.try_into().ok()?;
-                self.local.workspaces().holder_of_digest(KeyDigest(digest))
-            }
+            Parent::Key(digest) => self.local.workspaces().holder_of_digest(KeyDigest(*digest)),
             Parent::Issued(token) => self.holder_of_issued(token),
             Parent::Open => self.anonymous(),
         };
@@ -147,17 +166,23 @@ impl Grant {
             parent,
             customer,
             purpose,
-            scopes,
+            scopes: SCOPES.map(|scope| scopes.contains(&scope)),
             until_ms: now().0 + i64::from(seconds) * 1_000,
         })
     }
 
+    fn scopes(&self) -> impl Iterator<Item = Scope> {
+        SCOPES.into_iter().zip(self.scopes).filter_map(|(scope, has)| has.then_some(scope))
+    }
+
     /// The caller with this grant. Fails if the parent lacks any of it.
     fn holder(&self, parent: Caller, nonce: [u8; NONCE_LEN]) -> Result<Caller, Error> {
-        for scope in &self.scopes {
+        for scope in self.scopes() {
             let is_held = match scope {
                 Scope::ProfilesMasked => parent.may(Scope::ProfilesRead),
-                scope => parent.scopes.contains(scope),
+                // A parent that demands proof loses nothing: such a token always does.
+                Scope::ProfilesRead => parent.may(scope) && !parent.is_masked(),
+                scope => parent.may(scope),
             };
             if !is_held {
                 return Err(Error::refused(
@@ -169,17 +194,22 @@ impl Grant {
         let confinement =
             Confinement { token_id: token_id(nonce), key: profile_key(&self.customer)? };
         Ok(Caller {
-            scopes: Arc::new(self.scopes.clone()),
+            scopes: Arc::new(self.scopes().collect()),
             confinement: Some(Arc::new(confinement)),
             ..parent.for_purpose(self.purpose.as_deref())?
         })
     }
 
-    fn sealed(&self, workspace: &Workspace, nonce: [u8; NONCE_LEN]) -> Result<String, Error> {
+    fn sealed(
+        &self,
+        keys: &TokenKeys,
+        workspace: &Workspace,
+        nonce: [u8; NONCE_LEN],
+    ) -> Result<String, Error> {
         let seal = || {
             let (mut bytes, unique) =
-                (serde_json::to_vec(self).ok()?, Nonce::assume_unique_for_key(nonce));
-            key(workspace)?.seal_in_place_append_tag(unique, Aad::empty(), &mut bytes).ok()?;
+                (encode_to_vec(self, standard()).ok()?, Nonce::assume_unique_for_key(nonce));
+            keys.of(workspace)?.seal_in_place_append_tag(unique, Aad::empty(), &mut bytes).ok()?;
             Some([&workspace.id.0.to_be_bytes()[..], &nonce, &bytes].concat())
         };
         let bytes =
@@ -188,12 +218,9 @@ impl Grant {
     }
 }
 
-fn key(workspace: &Workspace) -> Option<LessSafeKey> {
-    let secret = hmac::Key::new(hmac::HMAC_SHA256, workspace.secret.bytes());
-    let key = UnboundKey::new(&CHACHA20_POLY1305, hmac::sign(&secret, KEY_LABEL).as_ref());
-    key.ok().map(LessSafeKey::new)
-}
-
 fn token_id(nonce: [u8; NONCE_LEN]) -> String {
-    format!("ct_{}", HEXLOWER.encode(&nonce))
+    let mut id = String::with_capacity(3 + 2 * NONCE_LEN);
+    id.push_str("ct_");
+    HEXLOWER.encode_append(&nonce, &mut id);
+    id
 }

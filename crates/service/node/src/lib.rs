@@ -44,7 +44,7 @@ pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions,
+    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions, parsed,
     profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};

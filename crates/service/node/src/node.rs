@@ -36,6 +36,7 @@ use parking_lot::Mutex;
 use prometheus::IntGauge;
 
 use crate::connectors::Connectors;
+use crate::customer_tokens::TokenKeys;
 
 /// The name of the workspace that exists if none is configured.
 pub(crate) const DEFAULT_WORKSPACE: &str = "default";
@@ -81,6 +82,7 @@ pub struct Node {
     pub(crate) capacity_bytes: u64,
     /// The authorization server, if there is one.
     pub(crate) issuer: Option<Arc<Issuer>>,
+    pub(crate) token_keys: TokenKeys,
     /// The connections to other nodes. A single node has none.
     transport: Option<Arc<TcpTransport>>,
     /// Whether the node has caught up with its cluster since its start, and has written its
@@ -136,6 +138,7 @@ impl Node {
             reloads,
             capacity_bytes,
             issuer,
+            token_keys: TokenKeys::default(),
             transport,
             ready: AtomicBool::new(false),
             workers: Mutex::default(),

@@ -29,6 +29,7 @@ use acquaint_telemetry::Trace;
 use serde::Serialize;
 
 use crate::accounts::dependencies::Dependencies;
+use crate::addressee::linked::{Linked, VoidGrants};
 use crate::fold::extent::{Part, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};
@@ -69,6 +70,8 @@ pub struct ReadContext<'a> {
     pub(crate) disclosure: Disclosure,
     /// The vertices that have the same mask in this response.
     pub(crate) masks: RefCell<BTreeMap<String, Vec<KeyId>>>,
+    /// The vertices whose own messages a demand for proof has taken out of their profiles.
+    pub(crate) void_grants: RefCell<BTreeMap<KeyId, VoidGrants>>,
     /// The rows of accounts.
     pub(crate) derived: Option<&'a DerivedRows>,
     /// The node, unless the context is that of a bare replica.
@@ -141,6 +144,7 @@ impl<'a> ReadContext<'a> {
             workspace,
             disclosure,
             masks: RefCell::default(),
+            void_grants: RefCell::default(),
             derived: None,
             local: None,
             dependencies: RefCell::default(),
@@ -274,8 +278,18 @@ impl<'a> ReadContext<'a> {
         Ok(matching.key_of(Rank(rank), &identifier.value).vertex)
     }
 
-    /// The customer of a key.
+    /// The customer of a key, as far as the caller may reach it through this key.
     pub fn profile(&self, key: &ProfileKey) -> Result<ProfileView, Error> {
+        Ok(self.profile_of(key, self.disclosure.demands_proof())?.0)
+    }
+
+    /// The same, with the link of the key if it is wanted.
+    pub(crate) fn profile_of(
+        &self,
+        key: &ProfileKey,
+        wants_link: bool,
+    ) -> Result<(ProfileView, Option<Linked>), Error> {
+        debug_assert!(wants_link || !self.disclosure.demands_proof());
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
             Lookup::Profile(profile) => {
@@ -284,12 +298,18 @@ impl<'a> ReadContext<'a> {
                 }
                 let id = self.noted(profile.canonical);
                 Trace::current().count_profile(|| render::profile_id(id));
-                Ok(profile)
+                if !wants_link {
+                    return Ok((profile, None));
+                }
+                self.reached(vertex, profile).map(|(view, linked)| (view, Some(linked)))
             }
             Lookup::Unknown => {
                 Err(Error::refused(ErrorCode::ProfileNotFound, format!("{key} is unknown")))
             }
-            Lookup::Shared { sides, sharers, more, .. } => {
+            Lookup::Shared { profile, sides, sharers, more } => {
+                if let Some((view, linked)) = self.shared_alone(vertex, profile)? {
+                    return Ok((view, Some(linked)));
+                }
                 // A profile id once belonged to a customer, so it always leads to its successors.
                 // An identifier does not.
                 let is_ours = matches!(key, ProfileKey::Profile(_));
@@ -359,6 +379,14 @@ impl<'a> ReadContext<'a> {
     }
 
     fn sum_of(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
+        let mut sum = self.add_up(profile, wanted)?;
+        self.restore_refusals(profile, &sum.refused, &mut sum.rollup)?;
+        self.remove_void_grants(profile, &mut sum.rollup);
+        Ok(sum)
+    }
+
+    /// The plain sum of the parts of a profile.
+    pub(crate) fn add_up(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.empty_fold();
         sum.reader = PartReader::new(wanted);
         let parts = extent(&self.workspace.namespaces, profile);

@@ -32,6 +32,10 @@ pub struct LookupOptions {
     pub story: bool,
     /// The fields that are evaluated for the lookup.
     pub experience: ExperienceFields,
+    /// The computed traits that are selected by name.
+    pub computed_names: BTreeSet<String>,
+    /// Whether the response is that of the route for preferences.
+    pub is_preferences: bool,
 }
 
 /// The fields of a profile that are evaluated on request.
@@ -65,7 +69,9 @@ impl ExperienceFields {
 pub(crate) enum ComputedFields {
     #[default]
     None,
-    /// Those that are marked for the context.
+    /// Only those that the options name.
+    Named,
+    /// These, and those that are marked for the context.
     Context,
     All,
 }
@@ -74,6 +80,12 @@ impl LookupOptions {
     /// Whether the response has the content of interactions.
     pub(crate) fn has_interactions(&self) -> bool {
         self.interactions > 0 || self.story
+    }
+
+    /// Whether the response says until when it holds.
+    pub(crate) fn states_validity(&self) -> bool {
+        let ExperienceFields { segments, computed, .. } = self.experience;
+        self.is_preferences || segments || computed != ComputedFields::None
     }
 
     /// Whether the response can depend on an account.
@@ -158,6 +170,7 @@ impl LookupOptions {
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
         let (mut story, mut experience) = (false, ExperienceFields::default());
+        let mut computed_names = BTreeSet::new();
         let is_section = |name: &&str| {
             match name.trim() {
                 STORY_FIELD => story = true,
@@ -170,12 +183,45 @@ impl LookupOptions {
                 COMPUTED_CONTEXT_FIELD => {
                     experience.computed = experience.computed.max(ComputedFields::Context);
                 }
-                _ => return true,
+                other => {
+                    let Some(name) = other.strip_prefix("computed.") else { return true };
+                    computed_names.insert(name.to_owned());
+                    experience.computed = experience.computed.max(ComputedFields::Named);
+                }
             }
             false
         };
         let sections = fields.map(|names| sections(names.into_iter().filter(is_section)));
-        Ok(Self { sections: sections.transpose()?, verbose, interactions, story, experience })
+        let (sections, is_preferences) = (sections.transpose()?, false);
+        Ok(Self {
+            sections,
+            verbose,
+            interactions,
+            story,
+            experience,
+            computed_names,
+            is_preferences,
+        })
+    }
+
+    /// The options of preferences. `computed` is `true`, `false`, or names with commas between them.
+    pub fn of_preferences(segments: bool, computed: Option<&str>) -> Self {
+        let (computed, names) = match computed {
+            None | Some("false") => (ComputedFields::None, None),
+            Some("true") => (ComputedFields::All, None),
+            Some(names) => (ComputedFields::Named, Some(names.split(','))),
+        };
+        Self {
+            sections: Some([Section::Preferences, Section::Consents].into()),
+            experience: ExperienceFields { segments, computed, ..ExperienceFields::default() },
+            computed_names: names
+                .into_iter()
+                .flatten()
+                .map(|name| name.trim().to_owned())
+                .collect(),
+            is_preferences: true,
+            ..Self::default()
+        }
     }
 
     /// Validates a batch lookup.
@@ -205,7 +251,7 @@ fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Sec
             let known = Section::ALL.map(Section::as_str).join(", ");
             let message = format!(
                 "unknown field `{name}`: expected one of {known}, {STORY_FIELD}, segments, \
-                 measures, stage, emotion, {COMPUTED_FIELD}, {ACCOUNTS_FIELD}"
+                 measures, stage, emotion, {COMPUTED_FIELD}, {COMPUTED_FIELD}.NAME, {ACCOUNTS_FIELD}"
             );
             Error::refused(ErrorCode::InvalidRequest, message)
         })

@@ -300,6 +300,7 @@ impl Query {
     ) -> Result<GraphBody, Error> {
         self.usage.check_lookups(caller, 1)?;
         let read = move |_: &Query, context: &ReadContext<'_>| {
+            context.disclosure.refuse_demand("the graph")?;
             context.count_json(graph::graph(context, &key)?)
         };
         self.read(caller, Action::ReadGraph, read).await
@@ -314,6 +315,7 @@ impl Query {
     ) -> Result<ExplanationBody, Error> {
         self.usage.check_lookups(caller, 2)?;
         self.read(caller, Action::ExplainIdentity, move |_, context| {
+            context.disclosure.refuse_demand("an explanation")?;
             context.count_json(explain::explain(context, &a, &b)?)
         })
         .await

@@ -7,6 +7,7 @@ use http::request::Parts;
 use http::{Method, StatusCode};
 
 use crate::layout::{Page, document};
+use crate::pages::computed::Saved;
 use crate::request::{Cost, Fields, Login, Route, origin};
 use crate::response::{self, Response};
 use crate::view::terms::explanation_text;
@@ -102,8 +103,11 @@ impl Visit {
                 })
             }
             (Route::SaveComputed, Ok(Session { service, viewer })) => {
-                Ok(match pages::computed::save(service, &self.fields).await {
-                    Ok(next) => response::redirect(next.as_str()),
+                Ok(match pages::computed::save(service, viewer, &self.fields).await {
+                    Ok(Saved::Done(next)) => response::redirect(next.as_str()),
+                    Ok(Saved::Doubtful(page)) => {
+                        response::html(StatusCode::OK, document(*page, Some(viewer)))
+                    }
                     Err(error) => {
                         let page = pages::computed::unsaved(viewer, &self.fields, &error);
                         failed(&error, page, Some(viewer))

@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::{JsonBody, PURPOSE, body, extract};
+use crate::request::{JsonBody, PROOF, PURPOSE, body, extract};
 
 /// A handler with this parameter runs only for callers with the scope `S`. Put it first, so that a
 /// request without a credential learns nothing about its other errors.
@@ -17,11 +17,24 @@ impl<S: ScopeMarker> FromRequestParts<App> for Authorized<S> {
     type Rejection = Failure;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
-        let caller = app.access.caller::<S>(&parts.headers)?;
         // Here, so that no route can ignore the purpose of its caller.
-        let purpose = extract::parameter(parts.uri.query().unwrap_or_default(), PURPOSE);
-        Ok(caller.for_purpose(purpose.as_deref())?)
+        as_requested(app.access.caller::<S>(&parts.headers)?, parts)
     }
+}
+
+/// The caller with the purpose and the demand for proof of its request.
+pub(crate) fn as_requested<S: ScopeMarker>(
+    caller: Authorized<S>,
+    request: &Parts,
+) -> Result<Authorized<S>, Failure> {
+    let parameter = |name| extract::parameter(request.uri.query()?, name);
+    let caller = caller.for_purpose(parameter(PURPOSE).as_deref())?;
+    // The parameters of the read refuse any other value than `true` and `false`.
+    Ok(if parameter(PROOF).is_some_and(|one| one == "true") {
+        caller.demanding_proof()
+    } else {
+        caller
+    })
 }
 
 impl FromRequestParts<App> for ClusterAccess {

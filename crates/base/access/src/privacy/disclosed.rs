@@ -76,6 +76,19 @@ impl<'a> Disclosed<'a> {
         profile.consents().find(|held| held.subject == consent)?.entry.value.expires()
     }
 
+    /// The next end of a visible preference or consent, or of the consent that the purpose needs.
+    pub fn next_expiry(&self, profile: &Profile, at: Timestamp) -> Option<Timestamp> {
+        let shows = |section, name: &str| self.names(section).is_some_and(|all| all.include(name));
+        let preferences = profile.rollup.preferences.entries.iter().filter_map(|(key, entry)| {
+            entry.value.expires.filter(|_| shows(Section::Preferences, key.subject.name()))
+        });
+        let consents = profile.rollup.consents.entries.iter().filter_map(|(key, entry)| {
+            entry.value.expires().filter(|_| shows(Section::Consents, &key.subject))
+        });
+        let all = preferences.chain(consents).chain(self.unlisted_expiry(profile));
+        all.filter(|expires| *expires > at).min()
+    }
+
     /// Whether the customer has granted the consent that the purpose needs.
     pub fn has_consent(&self) -> bool {
         self.has_consent

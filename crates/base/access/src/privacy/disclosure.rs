@@ -22,6 +22,8 @@ pub struct Disclosure {
     pub(super) is_masked: bool,
     /// Whether the reader may see one customer only.
     is_confined: bool,
+    /// Whether a key that is only claimed gives nothing but its own messages.
+    demands_proof: bool,
 }
 
 impl Disclosure {
@@ -38,6 +40,11 @@ impl Disclosure {
     /// Whether the reader may see one customer only.
     pub fn is_confined(&self) -> bool {
         self.is_confined
+    }
+
+    /// Whether a key that is only claimed gives nothing but its own messages.
+    pub fn demands_proof(&self) -> bool {
+        self.demands_proof
     }
 
     /// The disclosure for a purpose of the configuration. Fails if the policy lacks it.
@@ -63,7 +70,12 @@ impl Disclosure {
                 )));
             }
         };
-        Ok(Self { purpose, is_masked: caller.is_masked(), is_confined: caller.is_confined() })
+        Ok(Self {
+            purpose,
+            is_masked: caller.is_masked(),
+            is_confined: caller.is_confined(),
+            demands_proof: caller.demands_proof(),
+        })
     }
 
     /// Whether some entries of a section are visible.
@@ -90,7 +102,8 @@ impl Disclosure {
     /// A number that distinguishes it from all others in the workspace. 0 is everything.
     pub fn id(&self) -> u64 {
         let purpose = self.purpose.as_ref().map_or(0, |purpose| purpose.id);
-        ((purpose << 1) | u64::from(self.is_masked)) ^ (u64::from(self.is_confined) << 63)
+        let limits = (u64::from(self.is_confined) << 63) | (u64::from(self.demands_proof) << 62);
+        ((purpose << 1) | u64::from(self.is_masked)) ^ limits
     }
 
     /// The reason why some data is not visible. None if everything is.
@@ -115,10 +128,20 @@ impl Disclosure {
         if self.shows_links() { Ok(()) } else { Err(self.forbidden(what)) }
     }
 
+    /// Fails if the reader demands proof. `what` would name the customer whom a key claims.
+    pub fn refuse_demand(&self, what: &str) -> Result<(), Error> {
+        let message = || format!("a read that demands proof cannot show {what}");
+        match self.demands_proof {
+            true => Err(Error::refused(ErrorCode::Forbidden, message())),
+            false => Ok(()),
+        }
+    }
+
     /// The refusal to show `what`.
     pub fn forbidden(&self, what: &str) -> Error {
         let message = match &self.purpose {
             Some(purpose) => format!("the purpose `{}` does not include {what}", purpose.name),
+            None if !self.is_masked => format!("a read that demands proof cannot show {what}"),
             None => format!("a token that sees masked identifiers cannot read {what}"),
         };
         Error::refused(ErrorCode::Forbidden, message)
@@ -128,6 +151,7 @@ impl Disclosure {
     /// first names and birth dates, also of other customers.
     pub fn shows_links(&self) -> bool {
         !self.is_confined
+            && !self.demands_proof
             && self.purpose.as_ref().is_none_or(|purpose| {
                 let is_whole = |section| purpose.shows_all(section);
                 purpose.consent.is_none()

@@ -14,7 +14,7 @@ impl Disclosure {
     pub fn shows_data<'a>(&self, reads: impl IntoIterator<Item = &'a Data>) -> bool {
         reads.into_iter().all(|data| match data {
             Data::Texts => !self.hides_identifiers(),
-            Data::Identifier(_) if self.is_masked => false,
+            Data::Identifier(_) | Data::Context if self.is_masked => false,
             _ => self.purpose.as_ref().is_none_or(|purpose| purpose.shows_data(data)),
         })
     }
@@ -45,6 +45,13 @@ impl Purpose {
             Data::Consent(name) => self.shows_entry(Section::Consents, name),
             Data::Identifier(name) => self.shows_entry(Section::Identifiers, name),
             Data::Texts => all(&[Section::Identifiers]),
+            // As in `Disclosed::shows_context`.
+            Data::Context => all(&[
+                Section::Identifiers,
+                Section::Traits,
+                Section::Preferences,
+                Section::Consents,
+            ]),
             Data::Groups => all(&[Section::Groups]),
             Data::Orders => all(&[Section::Orders]),
             Data::Surveys => all(&[Section::Surveys]),

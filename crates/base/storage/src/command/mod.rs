@@ -31,8 +31,8 @@ pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
     AUDIENCE_COMMANDS, AuditLimits, AuditRecord, CLAIMANT_COMMANDS, CLAIMS_COMMANDS, COMMANDS,
     COMPUTED_COMMANDS, CONNECTOR_COMMANDS, DeliveryChange, EDITION_COMMANDS, LAYOUT_COMMANDS,
-    NODES_MAX, RegistryCommand, RegistryOutcome, THING_COMMANDS, TRAIT_RULE_COMMANDS,
-    UNDO_COMMANDS, WebhookReport,
+    NODES_MAX, PERSONALIZATION_COMMANDS, RegistryCommand, RegistryOutcome, THING_COMMANDS,
+    TRAIT_RULE_COMMANDS, UNDO_COMMANDS, WebhookReport,
 };
 
 use crate::codec::Stored;

@@ -378,6 +378,8 @@ pub const CLAIMANT_COMMANDS: u16 = 11;
 pub const CLAIMS_COMMANDS: u16 = 11;
 /// The first command version with messages that are stored under the ids of things.
 pub const THING_COMMANDS: u16 = 11;
+/// The first command version with tokens that demand proof, and with `unless` in computed traits.
+pub const PERSONALIZATION_COMMANDS: u16 = 11;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use acquaint_api::experience::{ComputedTraitBody, ComputedTraitRequest};
 use acquaint_context::computed_trait_text;
 use clap::{Args, Subcommand};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
+use super::text::warnings;
 use super::{Target, document};
 use crate::connect::{Connection, Reader};
 use crate::exit::Exit;
@@ -62,11 +63,14 @@ struct Definition {
     /// Only the events with these properties, such as '{"currency": "EUR"}'
     #[arg(long = "where", value_name = "JSON", value_parser = str::parse::<Value>)]
     filters: Option<Value>,
+    /// Leave out the values that these events have too, such as 'Order Completed'
+    #[arg(long, value_name = "EVENT", requires = "property")]
+    unless: Option<String>,
     /// Operator: count, sum, mean, min, max, first, last, most_frequent, unique, unique_count or
     /// recent
     #[arg(long, value_name = "NAME", required_unless_present = "file")]
     op: Option<String>,
-    /// Property of the events, such as category
+    /// Property of the events, such as category or context.campaign.name
     #[arg(long, value_name = "NAME")]
     property: Option<String>,
     /// Items of a list, at most 100; by default 5 for recent, and 100 for unique
@@ -90,11 +94,12 @@ fn name(text: &str) -> Result<String, &'static str> {
 
 impl Definition {
     fn request(self) -> ComputedTraitRequest {
-        let Self { did, within, filters, op, property, limit, says, context } = self;
+        let Self { did, within, filters, unless, op, property, limit, says, context } = self;
         let mut of = Map::new();
         of.insert("did".to_owned(), did.into());
         of.extend(within.map(|span| ("within".to_owned(), span.into())));
         of.extend(filters.map(|filters| ("where".to_owned(), filters)));
+        of.extend(unless.map(|event| ("unless".to_owned(), json!({ "did": event }))));
         let op = op.unwrap_or_default();
         ComputedTraitRequest { of: of.into(), op, property, limit, says, context }
     }
@@ -116,8 +121,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
                 Some(file) => document(&file)?,
                 None => definition.request(),
             };
-            let stored = target.connection.client()?.put_computed_trait(&name, &request).await?;
-            target.output.print(&stored, definition_text)
+            let client = target.connection.client()?;
+            let stored = client.put_checked_computed_trait(&name, &request).await?;
+            target
+                .output
+                .print(&stored, |one| definition_text(&one.definition) + &warnings(&one.warnings))
         }
         Command::Delete(Named { name, rest }) => {
             rest.client()?.delete_computed_trait(&name).await?;

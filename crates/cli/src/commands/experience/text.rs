@@ -17,7 +17,7 @@ fn building(thousandths: Option<u16>) -> String {
     thousandths.map(note).unwrap_or_default()
 }
 
-fn warnings(warnings: &[String]) -> String {
+pub(super) fn warnings(warnings: &[String]) -> String {
     warnings.iter().map(|warning| format!("warning: {}\n", printable(warning))).collect()
 }
 

@@ -44,10 +44,19 @@ pub(crate) enum Operator {
     Recent,
 }
 
+/// Other events that take selected ones out: a purchase takes out the views of its product.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Unless {
+    pub(crate) events: Events,
+    /// The property in which both events agree.
+    pub(crate) same: Path,
+}
+
 /// The definition of a value that follows from the events of a customer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ComputedTrait {
     pub(crate) events: Events,
+    pub(crate) unless: Option<Unless>,
     pub(crate) operator: Operator,
     /// None for `count`, and for the time of the first or the last event.
     pub(crate) property: Option<Path>,
@@ -62,12 +71,15 @@ impl ComputedTrait {
         let at = Cursor { json: definition, pointer: String::new() };
         at.only(&["of", "op", "property", "limit", "says", "context"])?;
         at.optional("says", check_description)?;
-        let events = events(&at.require("of")?)?;
+        let of = at.require("of")?;
+        let events = events(&of, "unless")?;
         let operator = operator(&at.require("op")?)?;
+        let property = property(&at, operator)?;
         Ok(Self {
             events,
+            unless: of.optional("unless", |at| unless(at, property.as_ref()))?,
             operator,
-            property: property(&at, operator)?,
+            property,
             limit: limit(&at, operator)?,
             is_in_context: at.optional("context", Cursor::boolean)?.unwrap_or_default(),
         })
@@ -91,17 +103,27 @@ impl ComputedTrait {
 
     /// The data that decides the value.
     pub fn reads(&self) -> BTreeSet<Data> {
-        let event = || self.events.name.written.clone();
-        let mut data = BTreeSet::from([Data::Event(event())]);
-        for path in self.paths() {
-            data.extend([Data::Property(event(), path.head().to_owned()), Data::Texts]);
+        let mut data = BTreeSet::new();
+        for (events, paths) in self.selections() {
+            data.insert(Data::Event(events.name.written.clone()));
+            data.extend(paths.iter().flat_map(|path| path.reads(&events.name.written)));
         }
         data
     }
 
-    /// The properties that it reads.
-    pub(crate) fn paths(&self) -> impl Iterator<Item = Path> {
-        self.events.paths().chain(self.property.clone())
+    /// Whether it has `unless`, which the program of version 0.2.0 cannot read.
+    pub fn has_unless(&self) -> bool {
+        self.unless.is_some()
+    }
+
+    /// Each selection of events, with the properties that it reads of them.
+    pub(crate) fn selections(&self) -> impl Iterator<Item = (&Events, BTreeSet<Path>)> {
+        let same = self.unless.as_ref().map(|unless| unless.same.clone());
+        let own = (&self.events, self.property.clone());
+        let all = [own].into_iter().chain(self.unless.iter().map(|one| (&one.events, None)));
+        all.map(move |(events, property)| {
+            (events, events.paths().chain(property).chain(same.clone()).collect())
+        })
     }
 }
 
@@ -112,10 +134,21 @@ fn check_description(at: &Cursor<'_>) -> Result<(), Invalid> {
     }
 }
 
-fn events(at: &Cursor<'_>) -> Result<Events, Invalid> {
-    at.only(&["did", "where", "channel", "within", "between", "before", "after"])?;
-    let (events, _) = Events::parse("did", at)?;
+/// A selection of events, beside which one further field can stand.
+fn events(at: &Cursor<'_>, further: &str) -> Result<Events, Invalid> {
+    at.only(&["did", "where", "channel", "within", "between", "before", "after", further])?;
+    let mut json = at.json.clone();
+    json.as_object_mut().map(|fields| fields.remove(further));
+    let (events, _) = Events::parse("did", &Cursor { json: &json, pointer: at.pointer.clone() })?;
     Ok(events)
+}
+
+fn unless(at: &Cursor<'_>, property: Option<&Path>) -> Result<Unless, Invalid> {
+    let events = events(at, "same")?;
+    let same = at.optional("same", Cursor::name)?.map(|name| Path(name.into()));
+    let expected = "the property in which both events agree, such as product_id";
+    let missing = || Invalid::new(&format!("{}/same", at.pointer), expected);
+    Ok(Unless { events, same: same.or_else(|| property.cloned()).ok_or_else(missing)? })
 }
 
 fn operator(at: &Cursor<'_>) -> Result<Operator, Invalid> {

@@ -21,7 +21,7 @@ pub(crate) use computed::Operator;
 pub(crate) use events::{Events, Name, Take};
 pub use named::customer_measures;
 pub(crate) use named::{Named, text_measures};
-pub(crate) use path::{Path, Paths, items};
+pub(crate) use path::{IN_CONTEXT, Path, Paths, items};
 pub use reads::Data;
 
 use crate::span::Span;

@@ -12,6 +12,8 @@ use crate::Number;
 /// The plain names of a day of birth.
 const BIRTHDAYS: [&str; 6] =
     ["birthday", "birth_day", "birthdate", "birth_date", "date_of_birth", "dob"];
+/// The members of the context of a message that a path can lead into.
+pub(crate) const IN_CONTEXT: [&str; 2] = ["campaign", "page"];
 /// The paths that a preview chooses a proposal from, and the longest one.
 const PATHS_MAX: usize = 1_000;
 const PATH_BYTES_MAX: usize = 256;
@@ -24,6 +26,12 @@ impl Path {
     /// The first name.
     pub(crate) fn head(&self) -> &str {
         self.0.split('.').next().unwrap_or_default()
+    }
+
+    /// The member of the context that it leads into, as `context.campaign.name` does.
+    pub(super) fn in_context(&self) -> Option<&str> {
+        let member = self.0.strip_prefix("context.")?.split('.').next();
+        member.filter(|member| IN_CONTEXT.contains(member))
     }
 
     /// Whether it leads to a day of birth.
@@ -41,7 +49,7 @@ impl Path {
         descend(object, self.0.split('.'))
     }
 
-    /// The values in the properties of an event, or else in its products.
+    /// The values in the properties of an event, or else in its context or its products.
     pub(crate) fn in_event(&self, reading: &Reading<'_>) -> Vec<Value> {
         let (head, mut properties) = (plain_name(self.head()), reading.properties.iter());
         if let Some(amount) = (head == "revenue").then(|| reading.order_entry()?.amount).flatten() {
@@ -49,6 +57,11 @@ impl Path {
         }
         match properties.find(|one| one.name == head || plain_name(one.given) == head) {
             Some(property) => self.below(property.value),
+            None if self.in_context().is_some() => {
+                let value =
+                    self.in_context().and_then(|name| reading.interaction.context.get(name));
+                value.map(|value| descend(value, self.0.split('.').skip(2))).unwrap_or_default()
+            }
             None if head == "name" && reading.interaction.kind != Kind::Track => {
                 reading.interaction.event.iter().cloned().map(Value::String).collect()
             }

@@ -1,7 +1,7 @@
 //! The data that a condition reads, so that a purpose can allow or refuse it.
 
 use super::events::Take;
-use super::{Leaf, Source};
+use super::{Leaf, Path, Source};
 
 /// A part of the data of customers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +28,8 @@ pub enum Data {
     Event(String),
     /// A property of such events: the event, then the property. Aliases decide on its section.
     Property(String, String),
+    /// The context of messages, such as their campaign.
+    Context,
     /// All interactions.
     Interactions,
     /// Values in which a mask can hide an identifier.
@@ -38,6 +40,14 @@ impl Data {
     /// The data of friction, bad experiences and risk.
     pub(crate) const EXPERIENCE: &'static [Self] =
         &[Self::Orders, Self::Surveys, Self::Sentiment, Self::Activity, Self::Interactions];
+}
+
+impl Path {
+    /// The data that it reads of these events.
+    pub(crate) fn reads(&self, event: &str) -> impl Iterator<Item = Data> {
+        let property = Data::Property(event.to_owned(), self.head().to_owned());
+        [property, Data::Texts].into_iter().chain(self.in_context().map(|_| Data::Context))
+    }
 }
 
 impl Leaf {
@@ -61,7 +71,7 @@ impl Leaf {
                     data.push(Data::Event(next.written.clone()));
                 }
                 for path in events.paths() {
-                    data.extend([Data::Property(event(), path.head().to_owned()), Data::Texts]);
+                    data.extend(path.reads(&events.name.written));
                 }
                 data
             }

@@ -10,7 +10,7 @@ use super::Event;
 use super::questionnaire::Questionnaire;
 use crate::Definitions;
 use crate::account::Memberships;
-use crate::condition::Paths;
+use crate::condition::{IN_CONTEXT, Paths};
 
 /// The routine events that a history keeps of servers, and as many of public keys.
 pub const ROUTINE_MAX: usize = 10_000;
@@ -47,6 +47,10 @@ impl History {
         let event = Event::of(sent, shown, definitions);
         if event.names().any(|one| definitions.previewed.contains(one)) {
             shown.properties.iter().for_each(|one| self.properties.add(one.given, one.value));
+            let context = &shown.interaction.context;
+            for (name, value) in IN_CONTEXT.iter().filter_map(|name| context.get_key_value(*name)) {
+                self.properties.add(&format!("context.{name}"), value);
+            }
         }
         // Most readers add the oldest or the latest event, which moves no other.
         if let Err(place) = shelf.binary_search(&event) {

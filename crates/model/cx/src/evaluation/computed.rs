@@ -32,6 +32,15 @@ pub struct Computed {
 }
 
 impl Computed {
+    /// Whether it differs from the value of a customer without any event.
+    pub fn has_data(&self) -> bool {
+        match &self.value {
+            None | Some(Value::Int(0)) => self.is_truncated,
+            Some(Value::List(items)) => items.iter().next().is_some(),
+            Some(_) => true,
+        }
+    }
+
     fn refused() -> Self {
         Self { is_truncated: true, ..Self::default() }
     }
@@ -68,19 +77,43 @@ impl Moment<'_> {
 
 impl ComputedTrait {
     pub(super) fn evaluate(&self, moment: &Moment<'_>) -> Computed {
-        if self.operator == Operator::Count {
+        if self.operator == Operator::Count && self.unless.is_none() {
             // As in a condition, which can also count what a truncated history lacks.
             let mut counted = self.events.observe(moment);
             return Computed { since: counted.since, ..Computed::single(counted.values.pop()) };
         }
-        let events = self.events.selected(moment);
+        let mut events = self.events.selected(moment);
+        let Some(excluded) = self.excluded(moment) else { return Computed::refused() };
+        let is_kept = |value: &Value| excluded.is_empty() || !excluded.contains(&*spelling(value));
+        // If the trait has the compared values themselves, each goes alone, as from a viewed list.
+        let same = self.unless.as_ref().map(|unless| &unless.same);
+        let is_by_value = same == self.property.as_ref();
+        if let Some(same) = same.filter(|_| !is_by_value) {
+            events.retain(|event| moment.customer.values(event, same).iter().all(is_kept));
+        }
         let of_events = Vec::from_iter(events.iter().map(|event| self.values(event, moment)));
         let given = of_events.iter().flat_map(|values| values.iter());
-        let values = Vec::from_iter(given.filter(|value| !is_blank(value)));
+        let values =
+            Vec::from_iter(given.filter(|one| !is_blank(one) && (!is_by_value || is_kept(one))));
         if !moment.work.pay(values.iter().copied().map(work_of).sum()) {
             return Computed::refused();
         }
         Computed { since: events.last().map(|event| event.time), ..self.apply(&values) }
+    }
+
+    /// The values that the events of `unless` have. None if they exceed the budget of work.
+    fn excluded(&self, moment: &Moment<'_>) -> Option<BTreeSet<String>> {
+        let mut excluded = BTreeSet::new();
+        let Some(unless) = &self.unless else { return Some(excluded) };
+        for event in unless.events.selected(moment) {
+            for value in moment.customer.values(event, &unless.same).iter() {
+                if !moment.work.pay(work_of(value)) {
+                    return None;
+                }
+                excluded.extend((!is_blank(value)).then(|| spelling(value).into_owned()));
+            }
+        }
+        Some(excluded)
     }
 
     fn values<'e>(&self, event: &'e Event, moment: &Moment<'_>) -> Cow<'e, [Value]> {

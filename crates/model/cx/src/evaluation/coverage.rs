@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use acquaint_profile::Value;
 
 use super::comparison::is_blank;
-use crate::condition::{Comparison, Leaf, Name, Path, Paths, Source, Take};
+use crate::condition::{Comparison, Events, Leaf, Name, Path, Paths, Source, Take};
 use crate::invalid::nearest;
 use crate::work::ITEM_WORK;
-use crate::{Condition, Moment};
+use crate::{ComputedTrait, Condition, Moment};
 
 /// The coverage of one field.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,28 +46,38 @@ enum Field<'c> {
     Channel(&'c str),
     Emotion(&'c str),
     Event(&'c Name),
-    Property(&'c Name, &'c Path, &'c Comparison),
+    Property(&'c Name, &'c Path, Option<&'c Comparison>),
 }
 
 impl<'c> Coverage<'c> {
     /// The coverage among no customers.
     pub fn of(condition: &'c Condition) -> Self {
         let fields = condition.leaves.iter().flat_map(|leaf| {
-            Field::all_of(leaf).into_iter().map(|field| {
-                let (kind, name) = field.kind_and_name();
-                let (pointer, name) = (leaf.pointer.clone(), name.to_owned());
-                (
-                    field,
-                    FieldCoverage {
-                        pointer,
-                        kind,
-                        name,
-                        customers: 0,
-                        not_compared: 0,
-                        nearest: None,
-                    },
-                )
-            })
+            Field::all_of(leaf).into_iter().map(|field| (field, leaf.pointer.as_str()))
+        });
+        Self::of_fields(fields)
+    }
+
+    /// The same for a computed trait.
+    pub fn of_computed(definition: &'c ComputedTrait) -> Self {
+        let (own, mut fields) = (&definition.events, Field::of_events(&definition.events));
+        fields.extend(definition.property.iter().map(|one| Field::Property(&own.name, one, None)));
+        if let Some(unless) = &definition.unless {
+            fields.extend(Field::of_events(&unless.events));
+            fields.push(Field::Property(&unless.events.name, &unless.same, None));
+            if definition.property.as_ref() != Some(&unless.same) {
+                fields.push(Field::Property(&own.name, &unless.same, None));
+            }
+        }
+        Self::of_fields(fields.into_iter().map(|field| (field, "/of")))
+    }
+
+    fn of_fields(fields: impl Iterator<Item = (Field<'c>, &'c str)>) -> Self {
+        let fields = fields.map(|(field, pointer)| {
+            let (kind, name) = field.kind_and_name();
+            let (pointer, name) = (pointer.to_owned(), name.to_owned());
+            let (customers, not_compared, nearest) = (0, 0, None);
+            (field, FieldCoverage { pointer, kind, name, customers, not_compared, nearest })
         });
         Self { fields: fields.collect(), known: BTreeMap::new() }
     }
@@ -91,14 +101,31 @@ impl<'c> Coverage<'c> {
         let fields = self.fields.into_iter().map(|(_, sum)| {
             let known = self.known.get(sum.kind).filter(|_| sum.customers == 0);
             let others = known.iter().flat_map(|known| &known.0).filter(|name| **name != sum.name);
-            let nearest = nearest(&sum.name, &Vec::from_iter(others.map(String::as_str)));
+            let others = Vec::from_iter(others.map(String::as_str));
+            let nearest = in_context(&sum.name, &others).or_else(|| nearest(&sum.name, &others));
             FieldCoverage { nearest: nearest.map(str::to_owned), ..sum }
         });
         fields.collect()
     }
 }
 
+/// The path into the context that a name such as `campaign.name` or `utm_source` stands for.
+fn in_context<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
+    let path = match name.strip_prefix("utm_") {
+        _ if matches!(name, "campaign" | "utm_campaign") => "context.campaign.name".to_owned(),
+        Some(member) => format!("context.campaign.{member}"),
+        None => format!("context.{name}"),
+    };
+    known.iter().copied().find(|known| *known == path)
+}
+
 impl<'c> Field<'c> {
+    fn of_events(events: &'c Events) -> Vec<Self> {
+        let filters = events.filters.iter();
+        let properties = filters.map(|(path, test)| Self::Property(&events.name, path, Some(test)));
+        [Self::Event(&events.name)].into_iter().chain(properties).collect()
+    }
+
     fn all_of(leaf: &'c Leaf) -> Vec<Self> {
         match &leaf.source {
             Source::Trait(path) => vec![Self::Trait(leaf, path)],
@@ -109,13 +136,9 @@ impl<'c> Field<'c> {
             Source::Channel(name, _) => vec![Self::Channel(name)],
             Source::Emotion(label, _) => vec![Self::Emotion(label)],
             Source::Events(events) => {
-                let name = &events.name;
-                let mut fields = vec![Self::Event(name)];
-                fields.extend(
-                    events.filters.iter().map(|(path, test)| Self::Property(name, path, test)),
-                );
+                let (name, mut fields) = (&events.name, Self::of_events(events));
                 fields.extend(match &events.take {
-                    Take::Sum(path, _) => Some(Self::Property(name, path, &leaf.test)),
+                    Take::Sum(path, _) => Some(Self::Property(name, path, Some(&leaf.test))),
                     Take::Then(next, _) | Take::ThenNot(next, _) => Some(Self::Event(next)),
                     _ => None,
                 });
@@ -142,17 +165,19 @@ impl<'c> Field<'c> {
     /// Whether a customer has the field. Counts the values that its comparison cannot read.
     fn is_in(self, moment: &Moment<'_>, not_compared: &mut u64) -> bool {
         let customer = moment.customer;
-        let mut count = |values: &[Value], test: &Comparison| {
+        let mut count = |values: &[Value], test: Option<&Comparison>| {
             let given = || values.iter().filter(|value| !is_blank(value));
             let paid = given().take_while(|value| moment.work.pay(ITEM_WORK + value.size_bytes()));
-            *not_compared += paid.filter(|value| !test.can_compare(value, moment)).count() as u64;
+            *not_compared += paid
+                .filter(|value| test.is_some_and(|test| !test.can_compare(value, moment)))
+                .count() as u64;
             given().count()
         };
         match self {
             Self::Trait(leaf, _)
             | Self::Group(leaf, _)
             | Self::Preference(leaf, _)
-            | Self::Computed(leaf, _) => count(&moment.observe(leaf).values, &leaf.test) > 0,
+            | Self::Computed(leaf, _) => count(&moment.observe(leaf).values, Some(&leaf.test)) > 0,
             Self::Consent(purpose) => {
                 customer.profile.consents().any(|held| held.subject == purpose)
             }

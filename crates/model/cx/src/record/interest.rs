@@ -57,7 +57,9 @@ impl Definitions {
             Source::Group { .. } => whole.kinds.entries.contains_key(&Kind::Group),
             Source::Events(events) => message.changes(events),
             Source::Computed(name) => {
-                self.computed().get(name).is_some_and(|one| message.changes(&one.events))
+                let mut read =
+                    self.computed().get(name).into_iter().flat_map(|one| one.selections());
+                read.any(|(events, _)| message.changes(events))
             }
             Source::Measure(.., [Data::Orders] | [Data::Surveys]) => message.is_notable(),
             Source::Stage => {

@@ -1,4 +1,4 @@
-//! What a report keeps about its thing, beside the key.
+//! The marks of a report: further values about its order, ticket or conversation, beside the key.
 
 use std::borrow::Cow;
 

@@ -118,7 +118,7 @@ impl Room<'_> {
     }
 }
 
-/// The order of the facts in a card. Results have the oldest first, so a reply follows its question.
+/// The order of the facts in a card. Results begin with the oldest, so replies follow questions.
 fn place(fact: &Fact) -> impl Ord {
     let section = fact.shown_in();
     let found = fact.found.as_ref().filter(|_| matches!(section, Section::Topic | Section::Near));

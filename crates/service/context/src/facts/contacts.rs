@@ -1,6 +1,7 @@
 //! Conversations: one fact for each text, and one for the course of the conversation.
 //!
-//! - The last contact is the latest ticket, or the latest conversation in which the business did not speak alone.
+//! - The last contact is the latest ticket, or the latest conversation in which the business did
+//!   not speak alone.
 //! - A recent conversation without a reply is an open matter.
 
 use acquaint_api::story::{ConversationBody, MatterKind, Side, StoryBody, WordsBody};

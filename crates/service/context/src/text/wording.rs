@@ -104,8 +104,11 @@ pub fn computed_trait_text(definition: &ComputedTraitBody) -> String {
     let mut words = vec![definition.op.replace('_', " ")];
     words.extend(definition.limit.map(|limit| limit.to_string()));
     words.extend(definition.property.clone());
-    let events = condition_text(&definition.of);
-    format!("{} of {}", words.join(" "), events.trim_start_matches("did "))
+    let events = |of: &Value| condition_text(of).trim_start_matches("did ").to_owned();
+    let mut of = definition.of.clone();
+    let unless = of.as_object_mut().and_then(|fields| fields.remove("unless"));
+    let unless = unless.map(|other| format!(", unless in {}", events(&other)));
+    format!("{} of {}{}", words.join(" "), events(&of), unless.unwrap_or_default())
 }
 
 /// The names and values of the computed traits of a customer, without those that have none.

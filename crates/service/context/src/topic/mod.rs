@@ -31,7 +31,7 @@ const HIT_TOKENS: usize = 25;
 const ACCOUNTS_MAX: usize = 3;
 const MEMBERS_MAX: usize = 200;
 
-/// What a context is asked about.
+/// The topic and the period of a context.
 pub(crate) struct Subject<'a> {
     pub(crate) topic: Option<&'a str>,
     pub(crate) period: &'a Period,

@@ -43,9 +43,11 @@ pub(crate) fn merge(
     profile: &ProfileBody,
     calendar: &Calendar,
 ) -> BTreeSet<usize> {
+    let mut relevance = subject.topic.map(|topic| Relevance::of(topic, facts)).unwrap_or_default();
     // A fact from another time says nothing about a period.
-    let topic = subject.topic.filter(|_| subject.period.is_unbounded());
-    let relevance = topic.map(|topic| Relevance::of(topic, facts)).unwrap_or_default();
+    if !subject.period.is_unbounded() {
+        relevance.some_words.clear();
+    }
     let mut results =
         Results { facts, profile, calendar, places: BTreeMap::new(), threads: BTreeMap::new() };
     let numbers = found.tally.as_ref().map_or(&[][..], |tally| &tally.of_hits);
@@ -70,7 +72,7 @@ pub(crate) fn merge(
         }
     }
     if !has_matches {
-        mark_steps(facts, subject, calendar);
+        mark_steps(facts, subject, &relevance.all_words, calendar);
     }
     for change in changes(subject.topic, &found.page.changes, profile, calendar) {
         let is_its_value = |fact: &&mut Fact| {
@@ -85,12 +87,16 @@ pub(crate) fn merge(
     relevance.some_words
 }
 
-/// Marks the facts of the story that fit. No search reads the steps that name no customer, such as a
-/// parcel under the id of its order, and a card must not deny what it shows.
-fn mark_steps(facts: &mut [Fact], subject: &Subject<'_>, calendar: &Calendar) {
-    let with_words = subject.topic.map(|topic| Relevance::of(topic, facts).all_words);
+/// Marks the facts of the story that fit. No search reads the steps that name no customer, such as
+/// a parcel under the id of its order, and a card must not deny what it shows.
+fn mark_steps(
+    facts: &mut [Fact],
+    subject: &Subject<'_>,
+    with_words: &BTreeSet<usize>,
+    calendar: &Calendar,
+) {
     for (place, fact) in facts.iter_mut().enumerate() {
-        let has_words = with_words.as_ref().is_none_or(|places| places.contains(&place));
+        let has_words = subject.topic.is_none() || with_words.contains(&place);
         let is_in_period = fact.time.as_ref().is_some_and(|time| subject.covers(time, calendar));
         if fact.origin != Origin::None && has_words && is_in_period {
             fact.found.get_or_insert(alone(fact.section, ANSWER_WEIGHT));

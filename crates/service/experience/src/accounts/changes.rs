@@ -10,6 +10,8 @@ use acquaint_experience_rows::accounts::{
     AccountRow, AccountRows, Affiliation, Candidate, MemberRow, Table, age,
 };
 use acquaint_experience_rows::encode;
+use acquaint_experience_rows::journal::AccountChange;
+use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 
@@ -30,6 +32,14 @@ pub(crate) struct AccountChanges<'a> {
     /// The customers whose statements have come without a message, as by maintenance.
     rebuilt: BTreeSet<IdentifierId>,
     pub(super) writes: Writes,
+}
+
+/// The state that a step has seen.
+#[derive(Clone, Copy)]
+pub(crate) struct Seen<'a> {
+    /// The end of the feed in its latest view.
+    pub(crate) through: &'a FeedCursor,
+    pub(crate) is_first_build: bool,
 }
 
 /// The result of a step.
@@ -159,8 +169,15 @@ impl<'a> AccountChanges<'a> {
         })
     }
 
-    /// Finds the traits of the changed accounts, and begins the updates of their members.
-    pub(crate) fn settle(mut self, recency: Recency, at: Timestamp) -> Result<Settled, Error> {
+    /// Finds the traits of the changed accounts, begins the updates of their members, and adds them
+    /// to the journal.
+    pub(crate) fn settle(
+        mut self,
+        recency: Recency,
+        at: Timestamp,
+        seen: Seen<'_>,
+    ) -> Result<Settled, Error> {
+        let mut updated = BTreeSet::new();
         let (watched, mut ids) =
             (self.rows.workspace.experience.definitions.account_traits(), Vec::new());
         for (id, mut row) in std::mem::take(&mut self.changed) {
@@ -170,6 +187,7 @@ impl<'a> AccountChanges<'a> {
                     recency.cause(&old, &passing, &row.traits, &watched, &self.rebuilt)
             {
                 self.begin_update(&id, cause)?;
+                updated.insert(id.clone());
             }
             let (key, exists) =
                 (self.rows.key_within(Table::Accounts, &id, &[]), row.customers > 0);
@@ -184,6 +202,16 @@ impl<'a> AccountChanges<'a> {
             let value = (totals != Totals::default()).then(|| encode(&totals)).transpose()?;
             self.writes.insert(self.rows.key_within(Table::NonMembers, &id, &[]), value);
             ids.push(id);
+        }
+        for id in &ids {
+            let change = AccountChange {
+                account: self.rows.pseudonym(id),
+                // A new build cannot know the values that readers have seen before it.
+                is_watched: updated.contains(id) || seen.is_first_build,
+                through: seen.through.clone(),
+            };
+            self.writes.extend(self.rows.append(self.progress.journal, &change)?);
+            self.progress.journal += 1;
         }
         let since = self.progress.updating_since.unwrap_or(at);
         self.progress.updating_since = (self.progress.updates > 0).then_some(since);

@@ -14,5 +14,5 @@ mod traits;
 mod updates;
 mod waits;
 
-pub(crate) use changes::AccountChanges;
+pub(crate) use changes::{AccountChanges, Seen};
 pub(crate) use traits::Recency;

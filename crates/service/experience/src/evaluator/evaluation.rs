@@ -24,7 +24,7 @@ use acquaint_storage::DerivedStore;
 use acquaint_storage::row::{Causes, ExperienceRow};
 
 use crate::Segments;
-use crate::accounts::{AccountChanges, Recency};
+use crate::accounts::{AccountChanges, Recency, Seen};
 use crate::evaluator::cause::Lineage;
 use crate::evaluator::customer::{Evaluated, Evaluator};
 use crate::evaluator::named::NamedCauses;
@@ -126,7 +126,8 @@ pub(crate) fn step(
     progress.is_maintained |= changes.all && named.of_all().has(Causes::MAINTENANCE);
     let is_being_erased =
         |id| segments.erased(workspace.id, id).is_some_and(|erased| erased.is_pending);
-    let first_ms = if progress.built.is_none() { progress.began_ms } else { 0 };
+    let is_first_build = progress.built.is_none();
+    let first_ms = if is_first_build { progress.began_ms } else { 0 };
     let derived = store.view();
     let (account_rows, records) = (
         AccountRows { view: &derived, workspace },
@@ -159,7 +160,10 @@ pub(crate) fn step(
     step.scan_rows(&mut workers, &turn)?;
 
     let Step { rows, mut progress, accounts, ids, mut writes, history_ms, .. } = step;
-    let accounts = accounts.settle(Recency { since_ms: first_ms, history_ms }, at)?;
+    let mut through = segments.local.replica().feed.end(&workers.latest().view)?;
+    through.advance(&part.cursor);
+    let seen = Seen { through: &through, is_first_build };
+    let accounts = accounts.settle(Recency { since_ms: first_ms, history_ms }, at, seen)?;
     progress.accounts = accounts.progress;
     writes.extend(accounts.writes);
     let is_built = !progress.is_stale;

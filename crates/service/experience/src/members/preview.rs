@@ -1,11 +1,13 @@
-//! The preview of a condition: its members, and what it could not compare.
+//! The preview of a condition: its members, and what it could not compare. A computed trait is
+//! tried in the same way.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, with_sections};
 use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
 use acquaint_cx::account::exclude_claims;
-use acquaint_cx::{Condition, Coverage, FieldCoverage};
+use acquaint_cx::{ComputedTrait, Condition, Coverage, FieldCoverage};
 use acquaint_error::Error;
 
 use crate::Segments;
@@ -15,6 +17,8 @@ use crate::population::Population;
 /// The customers that a preview evaluates, and the members that it lists.
 const PREVIEW_CUSTOMERS: u64 = 5_000;
 const PREVIEW_MEMBERS: usize = 20;
+/// The customers on whom a computed trait is tried.
+const TRIAL_CUSTOMERS: u64 = 1_000;
 
 impl Segments {
     /// The number of the customers for whom a condition holds, and some of them.
@@ -55,19 +59,8 @@ impl Segments {
             page.bounds.extend(is_undecided.then_some(EvaluationBound::CustomerWork));
             page.bounds.extend((!is_all).then_some(EvaluationBound::Sample));
             for field in coverage.finish() {
-                let FieldCoverage { pointer, kind, name, customers, not_compared, nearest } = field;
                 // The other names can be those of hidden data, or contain an identifier.
-                let nearest = nearest.filter(|_| disclosure.restriction().is_none());
-                let (kind, evaluated) = (kind.to_owned(), sample);
-                let body = FieldCoverageBody {
-                    pointer,
-                    kind,
-                    name,
-                    evaluated,
-                    customers,
-                    not_compared,
-                    nearest,
-                };
+                let body = field_body(field, sample, disclosure.restriction().is_none());
                 page.warnings.extend(warning(&body, is_all));
                 page.fields.push(body);
             }
@@ -77,10 +70,51 @@ impl Segments {
     }
 }
 
+impl Population<'_> {
+    /// The reasons why a computed trait reads nothing. With `proposes`, they name similar data.
+    pub(crate) fn try_computed(
+        &self,
+        definition: &ComputedTrait,
+        proposes: bool,
+    ) -> Result<Vec<String>, Error> {
+        let definitions = self.context.workspace.experience.definitions.trying(definition);
+        let (mut coverage, mut has_value) = (Coverage::of_computed(definition), false);
+        let (sample, is_all) = self.sample(&definitions, TRIAL_CUSTOMERS, |_, customer, _| {
+            let moment = customer.at(self.at);
+            has_value |= moment.computed(definition).has_data();
+            coverage.add(&moment);
+            moment.work()
+        })?;
+        let fields = coverage.finish().into_iter().map(|one| field_body(one, sample, proposes));
+        let mut warnings = Vec::from_iter(fields.filter_map(|field| warning(&field, is_all)));
+        // With `unless`, both events can lack one property.
+        let mut seen = BTreeSet::new();
+        warnings.retain(|warning| seen.insert(warning.clone()));
+        if warnings.is_empty() && !has_value {
+            warnings.push(format!(
+                "no customer{} has a value: the selection matches no event, or the operator \
+                 cannot read the values",
+                among(sample, is_all)
+            ));
+        }
+        Ok(warnings)
+    }
+}
+
+fn field_body(field: FieldCoverage, evaluated: u64, proposes: bool) -> FieldCoverageBody {
+    let FieldCoverage { pointer, kind, name, customers, not_compared, nearest } = field;
+    let (kind, nearest) = (kind.to_owned(), nearest.filter(|_| proposes));
+    FieldCoverageBody { pointer, kind, name, evaluated, customers, not_compared, nearest }
+}
+
+fn among(sample: u64, is_all: bool) -> String {
+    if is_all { String::new() } else { format!(" in a sample of {sample}") }
+}
+
 fn warning(field: &FieldCoverageBody, is_all: bool) -> Option<String> {
     let FieldCoverageBody { kind, name, evaluated, customers, not_compared, nearest, .. } = field;
     if *customers == 0 {
-        let among = if is_all { String::new() } else { format!(" in a sample of {evaluated}") };
+        let among = among(*evaluated, is_all);
         let proposal = nearest.as_ref().map(|name| format!("; the nearest name is `{name}`"));
         return Some(format!(
             "no customer{among} has the {kind} `{name}`{}",

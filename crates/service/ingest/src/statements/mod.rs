@@ -112,8 +112,16 @@ impl Ingest {
         // A public key must not learn who is a customer.
         let creates = request.create || caller.is_public();
         let (own_key, own_draft) = (key.clone(), draft.clone());
-        let read =
-            move |context: &ReadContext<'_>| receivers(context, &own_key, &own_draft, creates);
+        // A refusal reaches the customer whoever has sent it.
+        let needs_proof = caller.demands_proof() && !draft.is_refusal();
+        let read = move |context: &ReadContext<'_>| {
+            if needs_proof && context.is_unproved(&own_key)? {
+                let message = "nothing proves that the key belongs to its customer: only a \
+                               refusal can be stated, or the page sends the event itself";
+                return Err(Error::refused(ErrorCode::Forbidden, message));
+            }
+            receivers(context, &own_key, &own_draft, creates)
+        };
         let Receivers { first, is_new, others, customers, omission } =
             self.query.read_for_write(caller, read).await?;
         let created = is_new && !caller.is_public();

@@ -4,7 +4,7 @@ use std::marker::PhantomData;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use acquaint_access::{Caller, Error as AccessError};
+use acquaint_access::{Caller, Error as AccessError, Scope};
 use acquaint_api::ProfileKey;
 use acquaint_api::keys::customer_tokens::OWN_KEY;
 use acquaint_error::Error;
@@ -30,12 +30,25 @@ pub struct Authorized<S> {
 
 impl<S: ScopeMarker> Authorized<S> {
     /// Checks the scope of a caller.
-    pub fn new(node: &Arc<Node>, caller: Caller) -> Result<Self, AccessError> {
+    pub fn new(node: &Arc<Node>, mut caller: Caller) -> Result<Self, AccessError> {
         if !S::ADMITS_CONFINED {
             caller.require_unconfined()?;
         }
         caller.require(S::SCOPE)?;
+        // An erasure or an export must reach the whole customer of a key.
+        if !matches!(S::SCOPE, Scope::ProfilesRead | Scope::Ingest) {
+            caller.set_demand(false);
+        }
         Ok(Self { node: Arc::clone(node), caller, scope: PhantomData })
+    }
+
+    /// The same caller for a request that demands proof. Only reads of profiles can.
+    #[must_use]
+    pub fn demanding_proof(mut self) -> Self {
+        if S::SCOPE == Scope::ProfilesRead {
+            self.caller.set_demand(true);
+        }
+        self
     }
 }
 

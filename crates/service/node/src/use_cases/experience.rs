@@ -1,11 +1,11 @@
 //! The use cases of computed traits, segments and measures.
 
 use acquaint_api::experience::{
-    CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
-    ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery, Overview,
-    PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
-    SegmentRequest, SegmentsBody,
+    CatalogBody, CheckedComputedTrait, CommentsBody, ComputedTraitBody, ComputedTraitRequest,
+    ComputedTraitsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody,
+    OptOutsQuery, Overview, PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody,
+    SegmentBody, SegmentRequest, SegmentsBody,
 };
 use acquaint_replica::ReadGuarantee;
 use serde_json::Value;
@@ -179,6 +179,15 @@ impl Authorized<Admin> {
         request: &'a ComputedTraitRequest,
     ) -> Running<'a, ComputedTraitBody> {
         Box::pin(self.node.segments.put_computed_trait(&self.caller, name, request))
+    }
+
+    /// The same, with warnings if it reads nothing.
+    pub fn put_checked_computed_trait<'a>(
+        &'a self,
+        name: &'a str,
+        request: &'a ComputedTraitRequest,
+    ) -> Running<'a, CheckedComputedTrait> {
+        Box::pin(self.node.segments.put_checked_computed_trait(&self.caller, name, request))
     }
 
     /// Deletes a computed trait.

@@ -1,7 +1,7 @@
 //! The use cases that read a whole workspace, or follow its changes.
 
 use acquaint_api::ProfileKey;
-use acquaint_api::changes::{ChangesBody, ChangesQuery};
+use acquaint_api::changes::{ChangesBody, ChangesQuery, DerivedChangesBody, DerivedChangesQuery};
 use acquaint_api::experience::{TransitionsBody, TransitionsQuery};
 use acquaint_api::profiles::{ProfileChangesBody, SubjectQuery};
 use acquaint_error::Error;
@@ -9,16 +9,17 @@ use acquaint_query::AuditFilters;
 use acquaint_replica::ReadGuarantee;
 use acquaint_reports::Safeguards;
 use bytes::Bytes;
+use futures::FutureExt;
 use tokio::sync::mpsc::Receiver;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
-use super::scopes::{AuditRead, Export};
+use super::scopes::{AuditRead, ChangesRead, Export};
 
 /// The parts of an export. An early end sends an error last.
 pub type Chunks = Receiver<Result<Bytes, Error>>;
 
-impl Authorized<Export> {
+impl Authorized<ChangesRead> {
     /// Whether the node is about to stop. Streams of changes end then.
     pub fn is_stopping(&self) -> bool {
         self.node.local.is_stopping()
@@ -33,6 +34,27 @@ impl Authorized<Export> {
         self.read(at, self.node.query.changes(&self.caller, query))
     }
 
+    /// The same with the derived sections of the query, if it has any.
+    pub fn derived_changes<'a>(
+        &'a self,
+        query: &'a DerivedChangesQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, DerivedChangesBody> {
+        self.read(at, async move {
+            if !query.sections.is_empty() {
+                let (segments, workspace) = (&self.node.segments, self.caller.workspace);
+                let progress = || segments.progress_for_changes(workspace).boxed();
+                return self.node.query.derived_changes(&self.caller, query, progress).await;
+            }
+            let cursor = query.cursor.clone().map(|cursor| cursor.feed);
+            let (limit, wait_seconds) = (query.limit, query.wait_seconds);
+            let stored = ChangesQuery { cursor, limit, wait_seconds, purpose: None };
+            Ok(self.node.query.changes(&self.caller, &stored).await?.into())
+        })
+    }
+}
+
+impl Authorized<Export> {
     /// A page of the changes of profile ids.
     pub fn profile_changes<'a>(
         &'a self,

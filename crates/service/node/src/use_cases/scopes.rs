@@ -25,6 +25,7 @@ macro_rules! scope_markers {
 scope_markers!(
     Ingest,
     ProfilesRead,
+    ChangesRead,
     FactsRead,
     FactsWrite,
     Export,

@@ -56,8 +56,8 @@ use acquaint_reports::Safeguards;
 use serde::de::DeserializeOwned;
 
 use super::scopes::{
-    Admin, AuditRead, Erase, Export, FactsRead, FactsWrite, Ingest, KeysAdmin, ProfilesRead,
-    ReadOne, ScopeMarker, StateOne,
+    Admin, AuditRead, ChangesRead, Erase, Export, FactsRead, FactsWrite, Ingest, KeysAdmin,
+    ProfilesRead, ReadOne, ScopeMarker, StateOne,
 };
 use super::{Authorized, Chunks, ClusterAccess};
 use crate::{Node, NodeId};
@@ -201,6 +201,8 @@ impl Service for NodeService {
     calls! {
         Admin put_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
             -> cx::ComputedTraitBody;
+        Admin put_checked_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
+            -> cx::CheckedComputedTrait;
         Admin delete_computed_trait(name: &str) -> ();
         Admin put_segment(name: &str, request: &cx::SegmentRequest) -> cx::SegmentBody;
         Admin delete_segment(name: &str) -> ();
@@ -400,7 +402,7 @@ impl Service for NodeService {
 
     async fn changes(&self, query: &ChangesQuery) -> Result<ChangesBody, ServiceError> {
         let at = ReadOptions { purpose: query.purpose.clone(), ..ReadOptions::default() };
-        let (reader, at) = self.reader::<Export>(&at)?;
+        let (reader, at) = self.reader::<ChangesRead>(&at)?;
         Ok(reader.changes(query, &at).await?.outcome?)
     }
 

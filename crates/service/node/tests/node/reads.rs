@@ -61,11 +61,10 @@ async fn sections_and_sources_are_sent_on_request() {
     let node = open(dir.path(), 4).await;
     ingest(&node, &customer()).await;
     let options = LookupOptions {
-        story: false,
-        experience: Default::default(),
         sections: Some(BTreeSet::from([Section::Traits])),
         verbose: true,
         interactions: 2,
+        ..LookupOptions::default()
     };
     let profile = lookup_with(&node, "user_id:u-1", &options).await.unwrap();
     let body = serde_json::to_value(&profile).unwrap();

@@ -79,9 +79,9 @@ pub(super) fn lookup_with<'a>(
     Box::pin(async move {
         let json = node.query.lookup(&caller(node), &self::key(key), options).await?;
         let text = std::str::from_utf8(&json).unwrap();
-        let body: ProfileBody = serde_json::from_str(text).unwrap();
+        let body: acquaint_api::profiles::ClaimedProfileBody = serde_json::from_str(text).unwrap();
         assert_eq!(serde_json::to_string(&body).unwrap(), text);
-        Ok(body)
+        Ok(body.profile)
     })
 }
 

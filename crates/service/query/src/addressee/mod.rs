@@ -7,9 +7,12 @@
 //! ```
 
 mod claimants;
+mod claimed_grants;
 mod claims;
 mod confined;
 mod holders;
+mod link;
+pub(crate) mod linked;
 
 use std::sync::Arc;
 

@@ -18,13 +18,14 @@ pub(crate) mod kept;
 pub(crate) mod shelves;
 
 use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeSet;
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::Arc;
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::SignedTies;
-use acquaint_profile::rollup::{PartReader, Parts};
+use acquaint_profile::rollup::{Consent, PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
@@ -93,6 +94,8 @@ pub struct Fold<'a> {
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
     pub has_texts: bool,
+    /// The purposes that a server has refused in one of the added rows.
+    pub(crate) refused: BTreeSet<String>,
     /// The parts of stored rollups that it needs.
     pub(crate) reader: PartReader,
     pub(crate) rows_left: usize,
@@ -113,6 +116,7 @@ impl<'a> Fold<'a> {
             workspace,
             rollup: Rollup::empty(),
             has_texts: false,
+            refused: BTreeSet::new(),
             reader: PartReader::new(Parts::ALL),
             rows_left: rows_max,
             bytes_left: bytes_max,
@@ -272,6 +276,11 @@ impl<'a> Fold<'a> {
 
     /// Adds a rollup, with the size of the rows that it comes from.
     pub fn add(&mut self, row: RollupRow, row_bytes: usize) {
+        for (key, entry) in &row.rollup.consents.entries {
+            if !key.public && entry.value == Consent::Refused {
+                self.refused.insert(key.subject.clone());
+            }
+        }
         self.rollup.absorb(row.rollup);
         self.has_texts |= row.has_texts;
         self.rows_left = self.rows_left.saturating_sub(1);

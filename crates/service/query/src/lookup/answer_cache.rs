@@ -31,6 +31,7 @@ use quick_cache::sync::Cache;
 use super::packed_json::PackedJson;
 use super::{Form, Rendered};
 use crate::accounts::dependencies::Dependencies;
+use crate::addressee::linked::Linked;
 use crate::options::LookupOptions;
 
 /// The size of an entry without its content: key, footprint, and a share of the cache's tables.
@@ -86,8 +87,14 @@ pub(super) struct Plain {
     rendered: Rendered,
     /// Its size in memory.
     bytes: usize,
+    pub(super) resolved: Resolved,
+}
+
+/// The result of resolving a key.
+pub(super) struct Resolved {
     pub(super) view: Arc<ProfileView>,
-    /// The rows that the profile view depends on.
+    pub(super) linked: Option<Linked>,
+    /// The rows that both depend on.
     pub(super) identity: Footprint,
 }
 
@@ -97,20 +104,15 @@ impl Content {
         (json.len() <= PACKED_BYTES_MAX).then(|| PackedJson::new(json))?.map(Self::Packed)
     }
 
-    pub(super) fn plain(json: &[u8], view: Arc<ProfileView>, identity: Footprint) -> Self {
+    pub(super) fn plain(json: &[u8], resolved: Resolved) -> Self {
         // A copy has no spare capacity, which the cache would not count.
         let rendered = Rendered::Json(Bytes::copy_from_slice(json));
-        Self::Plain(Box::new(Plain { rendered, bytes: json.len(), view, identity }))
+        Self::Plain(Box::new(Plain { rendered, bytes: json.len(), resolved }))
     }
 
-    pub(super) fn typed(
-        body: &Arc<ClaimedProfileBody>,
-        bytes: usize,
-        view: Arc<ProfileView>,
-        identity: Footprint,
-    ) -> Self {
+    pub(super) fn typed(body: &Arc<ClaimedProfileBody>, bytes: usize, resolved: Resolved) -> Self {
         let rendered = Rendered::Typed(Arc::clone(body));
-        Self::Plain(Box::new(Plain { rendered, bytes, view, identity }))
+        Self::Plain(Box::new(Plain { rendered, bytes, resolved }))
     }
 }
 
@@ -194,7 +196,7 @@ impl Weighter<Question, Arc<Answer>> for Bytewise {
         let content = match &answer.content {
             Content::Packed(packed) => packed.bytes(),
             Content::Plain(plain) => {
-                VIEW_BYTES + plain.view.members.len() * MEMBER_BYTES + plain.bytes
+                VIEW_BYTES + plain.resolved.view.members.len() * MEMBER_BYTES + plain.bytes
             }
         };
         let stamps = answer.accounts.as_ref().map_or(0, |read| size_of_val(&*read.stamps));

@@ -6,7 +6,7 @@ mod packed_json;
 use std::sync::Arc;
 
 use acquaint_access::{Disclosed, now};
-use acquaint_api::profiles::ClaimedProfileBody;
+use acquaint_api::profiles::{Assurance, ClaimedProfileBody};
 use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
 use acquaint_error::Error;
@@ -15,7 +15,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
-use self::answer_cache::{Answer, AnswerCache, Content, WITH_INTERACTIONS_BYTES_MAX};
+use self::answer_cache::{Answer, AnswerCache, Content, Resolved, WITH_INTERACTIONS_BYTES_MAX};
 use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
@@ -100,12 +100,18 @@ fn compute(
     form: Form,
 ) -> Result<(Rendered, Option<Answer>), Error> {
     context.begin_footprint();
-    let view = match last.as_ref().map(|last| &last.content) {
-        Some(Content::Plain(last)) if context.view.reuse(&last.identity) => {
+    let last_resolved = last.as_ref().and_then(|last| match &last.content {
+        Content::Plain(plain) => Some(&plain.resolved),
+        Content::Packed(_) => None,
+    });
+    // The context must itself have narrowed a view, or it would count void grants.
+    let is_whole = |last: &&Resolved| last.linked.is_none_or(|linked| !linked.is_own_only);
+    let (view, linked) = match last_resolved.filter(is_whole) {
+        Some(last) if context.view.reuse(&last.identity) => {
             context.note(key, last.view.canonical);
-            Arc::clone(&last.view)
+            (Arc::clone(&last.view), last.linked)
         }
-        _ => Arc::new(context.profile(key)?),
+        _ => context.profile_of(key, true).map(|(view, linked)| (Arc::new(view), linked))?,
     };
     let identity = context.view.footprint();
     let folded = &context.fold_parts(&view, options.parts())?;
@@ -123,6 +129,21 @@ fn compute(
     let accounts = context.dependencies.take().filter(|read| !read.stamps.is_empty());
     let of_members = accounts.as_ref().and_then(|read| read.valid_until);
     let ends = [folded.profile.valid_until(at), next_due, experience.valid_until, of_members];
+    let valid_until = ends.into_iter().flatten().min();
+    let mut assurance = Assurance::default();
+    assurance.link = linked.map(|linked| linked.link);
+    assurance.own_messages_only = linked.is_some_and(|linked| linked.is_own_only);
+    if options.states_validity() {
+        // The timers of hidden data would reveal it.
+        let until = match context.disclosure.restriction() {
+            None => valid_until,
+            Some(_) => {
+                let expiry = disclosed.next_expiry(&folded.profile, at);
+                expiry.into_iter().chain(experience.derived_until).min()
+            }
+        };
+        assurance.valid_until = until.map(|until| until.max(at).to_string());
+    }
     let mut withheld =
         disclosed.withheld(|section| options.has(section), options.has_interactions());
     withheld.append(&mut experience.withheld);
@@ -140,6 +161,7 @@ fn compute(
         withheld,
         experience,
         claimants: claimants(context, &view, key)?,
+        assurance,
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
@@ -148,19 +170,13 @@ fn compute(
     // A page that ended early depends on the limits in the configuration.
     let footprints = context.view.footprint().zip(identity).filter(|_| is_complete && !is_large);
     let answer = footprints.map(|(footprint, identity)| {
-        let id = view.canonical;
+        let (id, resolved) = (view.canonical, Resolved { view, linked, identity });
         let content = match &typed {
-            Some((body, bytes)) => Content::typed(body, *bytes, view, identity),
+            Some((body, bytes)) => Content::typed(body, *bytes, resolved),
             None => (last.is_none().then(|| Content::packed(&json)).flatten())
-                .unwrap_or_else(|| Content::plain(&json, view, identity)),
+                .unwrap_or_else(|| Content::plain(&json, resolved)),
         };
-        Answer {
-            id,
-            content,
-            footprint,
-            accounts: accounts.map(Box::new),
-            valid_until: ends.into_iter().flatten().min(),
-        }
+        Answer { id, content, footprint, accounts: accounts.map(Box::new), valid_until }
     });
     Ok((
         typed.map_or_else(|| Rendered::Json(json.into()), |(body, _)| Rendered::Typed(body)),

@@ -13,7 +13,7 @@ const DICTIONARY: &[u8] = concat!(
     r#""last":"20Z","byChannel":{"web":{"first":"20Z"}},"interactions":1},"channels":{"web":1},"#,
     r#""events":{"Order Completed":1},"kinds":{"identify":1,"page":1,"track":1},"groups":{},"#,
     r#""orders":{"USD":{"orders":1,"revenue":"","refunds":0,"refunded":"0.00"}},"surveys":{},"#,
-    r#""activeDays":{"count":1,"first":"20"},"pending":false}"#,
+    r#""activeDays":{"count":1,"first":"20"},"pending":false,"link":"server"}"#,
 )
 .as_bytes();
 

@@ -5,6 +5,7 @@
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
+use acquaint_profile::rollup::Consent;
 use acquaint_profile::{Monoid, Rollup, Timestamp, Trust};
 use acquaint_replica::rollups::rollup_in;
 use bytes::Bytes;
@@ -43,7 +44,16 @@ pub(super) fn json(
     let (mut folded, parts) = (context.fold(&view)?, context.extent(&view)?);
     let disclosed = context.disclosed_of(&view, &folded);
     let expires = disclosed.unlisted_expiry(&folded.profile);
+    let refusals =
+        Vec::from_iter(
+            folded.profile.rollup.consents.entries.clone().into_iter().filter(|(key, one)| {
+                !key.public && one.value == Consent::Refused && one.time <= at
+            }),
+        );
     let is_whole = turn_back(context, &parts, &mut folded.profile.rollup, at)?;
+    // A refusal that is still in force was never lifted, also not by a claimed browser.
+    folded.profile.rollup.consents.entries.extend(refusals);
+    context.remove_void_grants(&view, &mut folded.profile.rollup);
 
     let is_shown = |name: &&str| {
         Section::parse(name).is_some_and(|one| options.has(one) && disclosed.names(one).is_some())
@@ -64,6 +74,7 @@ pub(super) fn json(
         interactions_truncated: false,
         withheld: disclosed.withheld(|section| options.has(section), false),
         claimants: Default::default(),
+        assurance: Default::default(),
     };
     let json = serde_json::to_vec(&EarlierJson { profile, truncated, expires });
     Ok(json.map_err(render::unwritten)?.into())

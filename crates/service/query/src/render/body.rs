@@ -36,7 +36,7 @@ impl ProfileJson<'_> {
         self.add_counts(&mut profile);
         self.add_sums(&mut profile);
         let time_zone = self.story.as_ref().and(self.context.time_zone()).map(str::to_owned);
-        let Self { story, experience, withheld, claimants, .. } = self;
+        let Self { story, experience, withheld, claimants, assurance, .. } = self;
         let mut body = ClaimedProfileBody::from(ProfileBody {
             story,
             segments: experience.segments,
@@ -50,7 +50,7 @@ impl ProfileJson<'_> {
             ..profile
         });
         body.claimed_by = claimants.ids.into_iter().map(profile_id).collect();
-        body.time_zone = time_zone;
+        (body.time_zone, body.assurance) = (time_zone, assurance);
         body
     }
 

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
+use acquaint_api::ErrorCode;
 use acquaint_api::experience::COMPUTED_FIELD;
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
 use acquaint_cx::{ComputedTrait, Customer};
@@ -41,24 +42,32 @@ impl<'a> Wanted<'a> {
         context: &'a ReadContext<'_>,
         disclosed: &Disclosed<'_>,
         asked: ComputedFields,
-    ) -> Self {
+        names: &BTreeSet<String>,
+    ) -> Result<Self, Error> {
         let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
-        let all = experience.only_computed.computed().iter();
-        let mut traits: Vec<_> = match asked {
-            ComputedFields::None => Vec::new(),
-            ComputedFields::Context => all.filter(|(_, one)| one.is_in_context()).collect(),
-            ComputedFields::All => all.collect(),
+        let all = experience.only_computed.computed();
+        if let Some(name) = names.iter().find(|name| !all.contains_key(*name)) {
+            let message =
+                format!("unknown computed trait `{name}`: GET /v1/computed-traits lists them");
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        let is_asked = |(name, one): &(&String, &ComputedTrait)| match asked {
+            _ if names.contains(*name) => true,
+            ComputedFields::None | ComputedFields::Named => false,
+            ComputedFields::Context => one.is_in_context(),
+            ComputedFields::All => true,
         };
+        let mut traits = Vec::from_iter(all.iter().filter(is_asked));
         if traits.is_empty() && asked != ComputedFields::All {
-            return Self { traits: None, withheld: None };
+            return Ok(Self { traits: None, withheld: None });
         }
         if !disclosed.has_consent() {
-            return Self { traits: None, withheld: Some(WithheldReason::Consent) };
+            return Ok(Self { traits: None, withheld: Some(WithheldReason::Consent) });
         }
         let defined = traits.len();
         traits.retain(|(name, _)| experience.shows_computed(name, disclosure));
         let withheld = disclosure.restriction().filter(|_| traits.len() < defined);
-        Self { traits: Some(traits), withheld }
+        Ok(Self { traits: Some(traits), withheld })
     }
 
     /// Whether there are some, and the whole history of the other fields serves them too. A mask

@@ -16,7 +16,7 @@ use acquaint_profile::Timestamp;
 
 use super::accounts::OwnAccounts;
 use super::computed::Wanted;
-use super::profile::ExperienceJson;
+use super::evaluated::ExperienceJson;
 use crate::story::WholeStory;
 use crate::{Depth, ExperienceFields, Folded, LookupOptions, Past, ReadContext};
 
@@ -37,7 +37,11 @@ impl ExperienceJson {
         at: Timestamp,
     ) -> Result<(Self, Option<WholeStory>), Error> {
         let (mut json, asked) = (Self::default(), options.experience);
-        let wanted = Wanted::of(context, disclosed, asked.computed);
+        // They describe a customer, and a part of the messages would describe one wrongly.
+        if context.is_own_only(view) {
+            return Ok((json, None));
+        }
+        let wanted = Wanted::of(context, disclosed, asked.computed, &options.computed_names)?;
         // Without computed traits, a context costs the same after any number of clicks.
         let is_recent = options.story && !asked.segments && !wanted.may_share(context);
         let depth = if is_recent { Depth::Recent } else { Depth::Notable };
@@ -52,7 +56,7 @@ impl ExperienceJson {
         json.computed = computed.values;
         json.is_computed_truncated = computed.is_truncated;
         json.withheld.extend(computed.withheld);
-        json.valid_until = computed.valid_until;
+        (json.valid_until, json.derived_until) = (computed.valid_until, computed.valid_until);
         if asked.accounts {
             json.accounts = OwnAccounts::of(context, disclosed, view, folded)?;
             json.withheld.extend(json.accounts.withheld.take());
@@ -104,6 +108,7 @@ impl ExperienceJson {
         let names = experience.enabled().map(|(name, _)| name);
         let own = names.filter(|name| experience.shows(name, disclosure) && moment.is_member(name));
         self.segments = asked.segments.then(|| own.cloned().collect());
+        self.derived_until = self.derived_until.into_iter().chain(moment.next_change()).min();
         let stage = (asked.stage && shows_stage).then(|| moment.stage()).flatten();
         self.stage =
             stage.map(|stage| StageBody { name: stage.name, since: stage.since.to_string() });

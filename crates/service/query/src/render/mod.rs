@@ -7,6 +7,7 @@
 pub(crate) mod accounts;
 mod body;
 mod computed;
+mod evaluated;
 pub(crate) mod event_names;
 pub(crate) mod experience;
 mod identifiers;
@@ -21,11 +22,12 @@ pub(crate) mod trait_rules;
 use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
+pub use evaluated::ExperienceJson;
 pub(crate) use identifiers::identifiers;
 pub use interaction::{exported, interaction, stored_interaction, traits};
 pub use name::customer_name;
 pub(crate) use name::stated_name;
-pub use profile::{ExperienceJson, ProfileJson, ProfileLine};
+pub use profile::{ProfileJson, ProfileLine};
 
 /// The text of a profile id.
 pub fn profile_id(id: acquaint_identity::IdentifierId) -> String {

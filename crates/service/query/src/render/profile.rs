@@ -7,8 +7,9 @@
 //!   formatted into the output.
 
 use acquaint_access::{Disclosed, Names};
-use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
-use acquaint_api::profiles::{ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody};
+use acquaint_api::profiles::{
+    Assurance, ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody,
+};
 use acquaint_api::story::StoryBody;
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
@@ -16,7 +17,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
-use super::accounts::OwnAccounts;
+use super::evaluated::ExperienceJson;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::Claimants;
@@ -50,31 +51,8 @@ pub struct ProfileJson<'a> {
     pub withheld: Vec<WithheldBody>,
     /// The profiles that claim the address of a lookup.
     pub claimants: Claimants,
-}
-
-/// The fields of a profile that are evaluated on request.
-#[derive(Default)]
-pub struct ExperienceJson {
-    pub(super) segments: Option<Vec<String>>,
-    pub(super) measures: Option<CustomerMeasuresBody>,
-    pub(super) stage: Option<StageBody>,
-    pub(super) emotion: Option<EmotionBody>,
-    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
-    pub(super) is_computed_truncated: bool,
-    pub(super) accounts: OwnAccounts,
-    pub(crate) withheld: Vec<WithheldBody>,
-    pub(crate) is_truncated: bool,
-    pub(crate) valid_until: Option<Timestamp>,
-}
-
-impl ExperienceJson {
-    fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
-        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
-        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
-        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
-        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
-    }
+    /// The time of a lookup, and the link of its key.
+    pub assurance: Assurance,
 }
 
 impl ProfileJson<'_> {
@@ -124,7 +102,10 @@ impl ProfileJson<'_> {
     }
 
     fn identity<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        map.serialize_entry("id", &id(self.view.canonical))?;
+        // The feed never names the id of a key alone, so a cache must not wait for it.
+        if !(self.options.is_preferences && self.assurance.own_messages_only) {
+            map.serialize_entry("id", &id(self.view.canonical))?;
+        }
         let verbose = self.options.verbose;
         if self.aliases().next().is_some() {
             map.serialize_entry("aliases", &Seq(|| self.aliases().map(id)))?;
@@ -272,6 +253,12 @@ impl ProfileJson<'_> {
         }
         if let Some(zone) = self.story.as_ref().and(self.context.time_zone()) {
             map.serialize_entry("timeZone", zone)?;
+        }
+        let Assurance { valid_until, link, own_messages_only, .. } = &self.assurance;
+        valid_until.iter().try_for_each(|until| map.serialize_entry("validUntil", until))?;
+        link.iter().try_for_each(|link| map.serialize_entry("link", link))?;
+        if *own_messages_only {
+            map.serialize_entry("ownMessagesOnly", &true)?;
         }
         Ok(())
     }

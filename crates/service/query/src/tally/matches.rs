@@ -59,7 +59,7 @@ impl<'a> Matches<'a> {
     pub(crate) fn add(&mut self, interaction: &Interaction) -> Result<u64, Error> {
         let sent = Reading::of(interaction, &self.context.workspace.story.aliases);
         let (kind, thing) = match sent.role {
-            // Whoever asks for the refunds wants their sum, not that of their orders.
+            // A filter on refunds sums the refunds, and not their orders.
             Role::Order(step) if self.filters.event.is_some() && step != OrderStep::Placed => {
                 (None, None)
             }

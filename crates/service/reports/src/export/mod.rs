@@ -104,6 +104,7 @@ impl<'a> Export<'a> {
                 }
                 let profile = ProfileJson {
                     claimants: Default::default(),
+                    assurance: Default::default(),
                     context: &self.context,
                     disclosed: &disclosed,
                     view,

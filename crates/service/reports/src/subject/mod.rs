@@ -170,6 +170,7 @@ impl Export<'_, '_> {
             interactions_truncated: false,
             withheld: Vec::new(),
             claimants: Default::default(),
+            assurance: Default::default(),
         })
     }
 

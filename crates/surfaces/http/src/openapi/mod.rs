@@ -1,9 +1,9 @@
 //! The OpenAPI document, generated from the same tables and annotations as the router.
 
 mod examples;
+mod later_members;
 mod responses;
 mod shapes;
-mod tallies;
 
 use std::sync::LazyLock;
 
@@ -74,27 +74,12 @@ pub(crate) fn document() -> OpenApi {
     tracking::document(&mut document);
     examples::add(&mut document);
     if let Some(components) = &mut document.components {
+        later_members::add(components);
         shapes::rewrite(&mut components.schemas);
-        add_claimants(components);
-        tallies::add(components);
     }
     secure(&mut document);
     responses::add(&mut document);
     document
-}
-
-/// Adds the member of a lookup that the released Rust type of a profile cannot gain. A schema of
-/// its own would rename the profile in generated clients.
-fn add_claimants(components: &mut utoipa::openapi::Components) {
-    use utoipa::openapi::{ArrayBuilder, RefOr, Schema};
-
-    if let Some(RefOr::T(Schema::Object(profile))) = components.schemas.get_mut("ProfileBody") {
-        let ids = ArrayBuilder::new().items(String::schema()).description(Some(
-            "The ids of the profiles that only a page connects with the address in the key.",
-        ));
-        let name = acquaint_api::profiles::ClaimedProfileBody::CLAIMED_BY;
-        profile.properties.insert(name.to_owned(), ids.build().into());
-    }
 }
 
 /// The tags in display order. The first calls of a new user come first.

@@ -10,6 +10,6 @@ pub(crate) mod permits;
 pub(crate) mod traces;
 
 pub(crate) use consistency::{
-    Guarantees, NoParameters, PURPOSE, ReadParameters, ReadQuery, respond,
+    Guarantees, NoParameters, PROOF, PURPOSE, ReadParameters, ReadQuery, respond,
 };
 pub(crate) use extract::{JsonBody, Parameters, Segment};

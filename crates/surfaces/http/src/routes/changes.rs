@@ -9,9 +9,9 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use acquaint_api::changes::{ChangeCursor, ChangesBody, ChangesQuery};
+use acquaint_api::changes::{ChangesBody, DerivedChangesBody, DerivedChangesQuery, DerivedCursor};
 use acquaint_api::{ErrorBody, ErrorCode, TokenError};
-use acquaint_node::scopes::Export;
+use acquaint_node::scopes::ChangesRead;
 use acquaint_node::{Authorized, ReadGuarantee};
 use axum::Json;
 use axum::extract::State;
@@ -46,6 +46,10 @@ pub(crate) struct ChangesParameters {
     /// The time to wait for a change if there is none yet, 0 to 30 seconds; by default 0.
     #[serde(default)]
     wait: u64,
+    /// The derived sections whose changes the page also names: `true`, or some of `segments`,
+    /// `computed` and `accounts`, separated by commas. The response is then a
+    /// `DerivedChangesBody`.
+    derived: Option<String>,
 }
 
 /// Read the changes of customers after a cursor. With the header `Accept: text/event-stream`, the
@@ -64,7 +68,7 @@ pub(crate) struct ChangesParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Authorized<Export>,
+    caller: Authorized<ChangesRead>,
     State(app): State<App>,
     headers: HeaderMap,
     ReadQuery { parameters, at }: ReadQuery<ChangesParameters>,
@@ -74,31 +78,36 @@ pub(crate) async fn read(
     // A stream that connects again sends the same URL as at first.
     let last = if is_stream { text("last-event-id") } else { None };
     let cursor = last.or(parameters.cursor.as_deref()).map(str::parse).transpose();
-    let cursor: Option<ChangeCursor> = cursor.map_err(|error| match error {
+    let cursor: Option<DerivedCursor> = cursor.map_err(|error| match error {
         TokenError::Version(1) => Failure::new(
             ErrorCode::CursorExpired,
             "the cursor is one of /v1/identity/changes: get a new one with a request without one",
         ),
         error => Failure::new(ErrorCode::InvalidToken, format!("`cursor`: {error}")),
     })?;
-    let ChangesParameters { limit, wait, .. } = parameters;
-    let query = ChangesQuery { cursor, limit, wait_seconds: wait, purpose: None };
+    let ChangesParameters { limit, wait, derived, .. } = parameters;
+    let mut query = DerivedChangesQuery::default();
+    (query.cursor, query.limit) = (cursor, limit);
+    query.sections =
+        derived.as_deref().unwrap_or("false").parse().map_err(|error| {
+            Failure::new(ErrorCode::InvalidRequest, format!("`derived`: {error}"))
+        })?;
     let place = (is_stream || wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
     if !is_stream {
-        return Ok(respond(caller.changes(&query, &at).await?, Json));
+        query.wait_seconds = wait;
+        return Ok(respond(caller.derived_changes(&query, &at).await?, Json));
     }
     // The first page at once: its errors still have a status.
-    let query = ChangesQuery { wait_seconds: 0, ..query };
-    let first = caller.changes(&query, &at).await?;
+    let first = caller.derived_changes(&query, &at).await?;
     let events = events(caller, query, first.outcome?, place);
     Ok((Guarantees(first.reached), Sse::new(events)).into_response())
 }
 
 /// The events of a stream, from its first page on.
 fn events(
-    caller: Authorized<Export>,
-    query: ChangesQuery,
-    first: ChangesBody,
+    caller: Authorized<ChangesRead>,
+    query: DerivedChangesQuery,
+    first: DerivedChangesBody,
     place: Option<Place>,
 ) -> impl Stream<Item = Result<Event, Infallible>> {
     let end = Instant::now() + STREAM_TIME_MAX;
@@ -109,7 +118,12 @@ fn events(
             Some(first) => first,
             None if caller.is_stopping() || Instant::now() > end => return None,
             // The client connects again and receives the error with its status.
-            None => caller.changes(&query, &ReadGuarantee::default()).await.ok()?.outcome.ok()?,
+            None => caller
+                .derived_changes(&query, &ReadGuarantee::default())
+                .await
+                .ok()?
+                .outcome
+                .ok()?,
         };
         let event = Event::default().id(page.cursor.to_string());
         let event = if page.changes.is_empty() { event } else { event.json_data(&page).ok()? };

@@ -1,7 +1,9 @@
 //! The definitions of computed traits.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::experience::{ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody};
+use acquaint_api::experience::{
+    CheckedComputedTrait, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
+};
 use acquaint_node::Authorized;
 use acquaint_node::scopes::{Admin, ProfilesRead};
 use axum::Json;
@@ -58,7 +60,7 @@ pub(crate) async fn read(
     params(("name" = String, Path, description = "The name of the trait.")),
     request_body = ComputedTraitRequest,
     responses(
-        (status = 200, description = "The stored definition.", body = ComputedTraitBody),
+        (status = 200, description = "The stored definition, with `warnings` if it reads nothing.", body = ComputedTraitBody),
         (status = 400, description = "The name or the definition is invalid.", body = ErrorBody),
         (status = 409, description = "A node needs an upgrade.", body = ErrorBody),
     ),
@@ -67,8 +69,8 @@ pub(crate) async fn put(
     caller: Authorized<Admin>,
     Segment(name): Segment,
     JsonBody(request): JsonBody<ComputedTraitRequest>,
-) -> Result<Json<ComputedTraitBody>, Failure> {
-    Ok(Json(caller.put_computed_trait(&name, &request).await?))
+) -> Result<Json<CheckedComputedTrait>, Failure> {
+    Ok(Json(caller.put_checked_computed_trait(&name, &request).await?))
 }
 
 /// Delete a computed trait.

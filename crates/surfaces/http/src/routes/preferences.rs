@@ -1,7 +1,8 @@
 //! The preferences and consents of a customer, one by one.
 
 use acquaint_api::profiles::{
-    ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
+    AssuredPreferences, ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody,
+    StatementRequest,
 };
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
@@ -23,8 +24,6 @@ use crate::request::{
     JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, respond,
 };
 
-/// The sections of a profile that are preferences.
-const FIELDS: [&str; 2] = ["preferences", "consents"];
 /// The headers with which customers prove who they are.
 const USER: &str = "acquaint-user";
 const IDENTITY_HASH: &str = "acquaint-identity-hash";
@@ -63,9 +62,8 @@ pub(crate) struct PreferencesParameters {
     /// Whether to add the names of the segments of the customer.
     #[serde(default)]
     segments: bool,
-    /// Whether to add the computed traits of the customer.
-    #[serde(default)]
-    computed: bool,
+    /// The computed traits to add: `true` for all, or their names, separated by commas.
+    computed: Option<String>,
 }
 
 /// Get the preferences and consents of a customer.
@@ -93,17 +91,15 @@ pub(crate) async fn read(
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = caller.key(&key)?;
-    let further =
-        [parameters.segments.then_some("segments"), parameters.computed.then_some("computed")];
-    let fields = FIELDS.into_iter().chain(further.into_iter().flatten());
-    let options = LookupOptions::new(Some(fields), false, 0)?;
+    let computed = parameters.computed.as_deref().filter(|text| *text != "false");
+    let options = LookupOptions::of_preferences(parameters.segments, computed);
     let Read { reached, outcome } = caller.profile(&key, &options, &at).await?;
     let defaults = caller.default_preferences();
     let found = match outcome {
         Err(error) if error.code() == ErrorCode::ProfileNotFound && !defaults.is_empty() => {
             let unknown = PreferencesBody {
                 segments: parameters.segments.then(Vec::new),
-                computed: parameters.computed.then(Default::default),
+                computed: computed.map(|_| Default::default()),
                 ..Default::default()
             };
             Ok(serde_json::to_vec(&unknown).map(Bytes::from).unwrap_or_default())
@@ -116,9 +112,9 @@ pub(crate) async fn read(
         if selection.is_plain() {
             return Ok(known.json_text(json));
         }
-        let mut body: PreferencesBody = caller.parsed(json)?;
-        body.defaults = selection.apply(&mut body.preferences);
-        Ok(known.json(&body))
+        let mut selected: AssuredPreferences = caller.parsed(json)?;
+        selected.body.defaults = selection.apply(&mut selected.body.preferences);
+        Ok(known.json(&selected))
     });
     Ok(respond(Read { reached, outcome: response }, |response| response))
 }
@@ -250,7 +246,7 @@ pub(crate) async fn center(
         let message = "the headers `Acquaint-User` and `Acquaint-Identity-Hash` are required";
         Failure::new(ErrorCode::Forbidden, message)
     })?;
-    let options = LookupOptions::new(Some(FIELDS), false, 0)?;
+    let options = LookupOptions::of_preferences(false, None);
     let own = caller.own_profile(user, hash, &options).await?;
     Ok(known.json_text(own).into_response())
 }

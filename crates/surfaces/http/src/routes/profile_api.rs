@@ -14,8 +14,9 @@ use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
 use crate::app::App;
+use crate::extractors::as_requested;
 use crate::failure::Failure;
-use crate::request::{Guarantees, PURPOSE, ReadQuery, extract, origin};
+use crate::request::{Guarantees, ReadQuery, origin};
 
 /// The path of all resources.
 pub(crate) const PATH: &str =
@@ -34,8 +35,7 @@ pub(crate) async fn read(State(app): State<App>, mut head: Parts) -> Response {
 
 async fn answer(app: &App, head: &mut Parts) -> Result<Response, Failure> {
     let invalid = |message| Failure::new(ErrorCode::InvalidRequest, message);
-    let purpose = extract::parameter(head.uri.query().unwrap_or_default(), PURPOSE);
-    let caller = app.access.basic_reader(&head.headers)?.for_purpose(purpose.as_deref())?;
+    let caller = as_requested(app.access.basic_reader(&head.headers)?, head)?;
     let path = Path::<[String; 4]>::from_request_parts(head, app).await;
     let Path([_, collection, id, resource]) =
         path.map_err(|_| invalid("invalid path: the percent-encoded bytes are not UTF-8"))?;

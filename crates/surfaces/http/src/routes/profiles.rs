@@ -20,6 +20,7 @@ use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract, 
 pub(crate) struct ProfileParameters {
     /// The sections to return, separated by commas; by default all of them. Only on request:
     /// `story`, `accounts`, `computed`, `measures`, `stage`, `emotion` and `segments`.
+    /// `computed.NAME` is one computed trait.
     fields: Option<String>,
     /// Whether to return the source and time of each trait.
     #[serde(default, deserialize_with = "extract::boolean")]

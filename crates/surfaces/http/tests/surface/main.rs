@@ -21,6 +21,7 @@ mod identity;
 mod limits;
 mod openapi_scopes;
 mod openapi_tools;
+mod personalization;
 mod preferences;
 mod pressure;
 mod profile_api;

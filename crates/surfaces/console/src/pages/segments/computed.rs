@@ -86,7 +86,14 @@ fn words(one: &ComputedTraitBody) -> String {
     let mut words = known.map_or(one.op.as_str(), |(_, label)| label).to_owned();
     words.extend(one.limit.map(|limit| format!(" (up to {limit})")));
     words.extend(one.property.as_deref().map(|path| format!(" of {}", path_words(path))));
-    format!("{words} in {}", selection(&one.of))
+    let mut of = one.of.clone();
+    let mut unless = of.as_object_mut().and_then(|fields| fields.remove("unless"));
+    let same = unless.as_mut().and_then(|unless| unless.as_object_mut()?.remove("same"));
+    let same = same.as_ref().and_then(Value::as_str).or(one.property.as_deref()).map(path_words);
+    let unless = unless.zip(same);
+    let unless =
+        unless.map(|(of, same)| format!(", unless {} has the same {same}", selection(&of)));
+    format!("{words} in {}{}", selection(&of), unless.unwrap_or_default())
 }
 
 fn form(draft: &Fields) -> Markup {
@@ -163,11 +170,19 @@ fn request(form: &Fields) -> Outcome<ComputedTraitRequest> {
     })
 }
 
-/// Stores or deletes the trait of a form, and returns the address of the list.
-pub(crate) async fn save(service: &impl Service, form: &Fields) -> Outcome<Url> {
+/// The result of a form.
+pub(crate) enum Saved {
+    /// The address of the list.
+    Done(Url),
+    /// The trait is stored, but reads nothing. The page has its form again.
+    Doubtful(Box<Page>),
+}
+
+/// Stores or deletes the trait of a form.
+pub(crate) async fn save(service: &impl Service, viewer: &Viewer, form: &Fields) -> Outcome<Saved> {
     if let Some(name) = form.get("delete") {
         service.delete_computed_trait(name).await?;
-        return Ok(Url::of(PATH).with("stated", name));
+        return Ok(Saved::Done(Url::of(PATH).with("stated", name)));
     }
     let name: String = form.required("name")?;
     if form.get("edited") != Some(name.as_str()) {
@@ -177,6 +192,18 @@ pub(crate) async fn save(service: &impl Service, form: &Fields) -> Outcome<Url> 
             return Err(ServiceError::refused(ErrorCode::InvalidRequest, message));
         }
     }
-    service.put_computed_trait(&name, &request(form)?).await?;
-    Ok(Url::of(PATH).with("stated", name.as_str()))
+    let stored = service.put_checked_computed_trait(&name, &request(form)?).await?;
+    let list = Url::of(PATH).with("stated", name.as_str());
+    if stored.warnings.is_empty() {
+        return Ok(Saved::Done(list));
+    }
+    let warnings = html! {
+        .card role="status" tabindex="-1" autofocus {
+            h2 { "Saved, but it may read nothing" }
+            ul { @for warning in &stored.warnings { li { (text(warning)) } } }
+            p { "Correct it here, or keep it for events that are still to come." }
+            .controls { a.button href=(list) { "Keep it" } }
+        }
+    };
+    Ok(Saved::Doubtful(Box::new(framed(viewer, warnings, &fields_of(stored.definition)))))
 }

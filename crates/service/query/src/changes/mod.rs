@@ -7,11 +7,13 @@
 //! - If the purpose needs a consent, a statement about consents can change every section. Other
 //!   messages of a customer without this consent are no change.
 
+mod derived;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_access::{Action, Caller};
+use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::changes::{
     ChangeBody, ChangeCause, ChangeCursor, ChangeKind, ChangesBody, ChangesQuery,
 };
@@ -19,12 +21,14 @@ use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, Position};
 use acquaint_error::Error;
+use acquaint_experience_rows::customers::Rows;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::{
     Cause, IdentifierId, ProfileChange, Reader, RowPrefix, RowValue, StrandId,
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
+use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 use crate::context::ReadContext;
@@ -34,9 +38,13 @@ use crate::fold::attribution::{Attribution, current_profile};
 use crate::options::page_size;
 use crate::{Query, render};
 
+pub use derived::DerivedProgress;
+
 /// The pause after the first news that end a wait. Changes of the same moment are then one page.
 const GATHER_TIME: Duration = Duration::from_millis(20);
 
+/// The holders of one thing that a page names. With more, every customer has changed.
+const HOLDERS_MAX: usize = 256;
 /// Sources of a strand whose messages are samples.
 const SOURCES_MAX: usize = 4;
 /// Sample messages of one change.
@@ -65,39 +73,46 @@ impl Query {
         caller: &Caller,
         query: &ChangesQuery,
     ) -> Result<ChangesBody, Error> {
-        let limit = page_size(query.limit, CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX)?;
-        if query.wait_seconds > CHANGES_WAIT_SECONDS_MAX {
-            let message = format!("`wait` exceeds the limit of {CHANGES_WAIT_SECONDS_MAX} seconds");
-            return Err(Error::refused(ErrorCode::InvalidRequest, message));
-        }
+        let limit = self.check_changes(query.cursor.as_ref(), query.limit, query.wait_seconds)?;
         self.local.replica().wait_feed(self.local.wait_max()).await?;
-        let Some(cursor) = &query.cursor else {
+        let Some(mut cursor) = query.cursor.clone() else {
             let end = async {
                 let cursor = self.local.replica().feed.end(&self.local.store().view())?;
                 Ok(self.changes_body(ChangesPage { cursor, ..ChangesPage::default() }))
             };
             return self.audit.audited_read(caller, Action::ReadChanges, end).await;
         };
-        self.local.check_origin("cursor", cursor.origin)?;
-        let mut after = feed_cursor(cursor)?;
-        let deadline = Instant::now() + Duration::from_secs(query.wait_seconds);
-        let mut news = self.local.replica().feed_news.subscribe_to(caller.workspace);
+        let mut wait = Wait::begin(self, caller, query.wait_seconds);
+        let has_details = caller.may(Scope::Export);
         loop {
-            // Before the rows are read: later news end the next wait.
-            news.mark_unchanged();
-            let from = after.clone();
+            let from = feed_cursor(&cursor.groups)?;
             let read = move |query: &Query, context: &ReadContext<'_>| {
-                let page = page(&query.local.replica().feed, context, &from, limit)?;
-                context.count_json(query.changes_body(page.ok_or_else(expired)?))
+                let listed = Listed { has_details, ..Listed::new(context) };
+                let page = listed.read(&query.local.replica().feed, &from, limit)?;
+                context.count_json(query.changes_body(page.ok_or_else(expired)?.0))
             };
             let page = self.read(caller, Action::ReadChanges, read).await?;
-            let is_answer = !page.changes.is_empty() || page.more || self.local.is_stopping();
-            if is_answer || !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
+            if !page.changes.is_empty() || page.more || !wait.for_news(self).await {
                 return Ok(page);
             }
-            tokio::time::sleep(GATHER_TIME).await;
-            after = feed_cursor(&page.cursor)?;
+            cursor = page.cursor;
         }
+    }
+
+    /// Validates a request for changes, and returns the limit of its page.
+    fn check_changes(
+        &self,
+        cursor: Option<&ChangeCursor>,
+        limit: Option<usize>,
+        wait_seconds: u64,
+    ) -> Result<usize, Error> {
+        let limit = page_size(limit, CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX)?;
+        if wait_seconds > CHANGES_WAIT_SECONDS_MAX {
+            let message = format!("`wait` exceeds the limit of {CHANGES_WAIT_SECONDS_MAX} seconds");
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        cursor.iter().try_for_each(|cursor| self.local.check_origin("cursor", cursor.origin))?;
+        Ok(limit)
     }
 
     /// A page as the API returns it.
@@ -113,9 +128,36 @@ impl Query {
     }
 }
 
-fn feed_cursor(cursor: &ChangeCursor) -> Result<FeedCursor, Error> {
-    let groups = cursor.groups.iter();
-    let groups = groups.map(|(number, index)| Some((GroupId::from_number(*number)?, *index)));
+/// The wait of a request for changes.
+struct Wait {
+    news: watch::Receiver<u64>,
+    deadline: Instant,
+}
+
+impl Wait {
+    /// It begins before the rows are read, so that all later news end it.
+    fn begin(query: &Query, caller: &Caller, seconds: u64) -> Self {
+        let news = query.local.replica().feed_news.subscribe_to(caller.workspace);
+        Self { news, deadline: Instant::now() + Duration::from_secs(seconds) }
+    }
+
+    /// Returns whether another read may find changes.
+    async fn for_news(&mut self, query: &Query) -> bool {
+        if query.local.is_stopping()
+            || Instant::now() >= self.deadline
+            || !matches!(timeout_at(self.deadline, self.news.changed()).await, Ok(Ok(())))
+        {
+            return false;
+        }
+        tokio::time::sleep(GATHER_TIME).await;
+        self.news.mark_unchanged();
+        true
+    }
+}
+
+fn feed_cursor(groups: &BTreeMap<u16, u64>) -> Result<FeedCursor, Error> {
+    let groups =
+        groups.iter().map(|(number, index)| Some((GroupId::from_number(*number)?, *index)));
     groups.collect::<Option<_>>().ok_or_else(|| {
         Error::refused(ErrorCode::InvalidToken, "`cursor`: it names an unknown group")
     })
@@ -144,19 +186,7 @@ pub fn page(
     after: &FeedCursor,
     limit: usize,
 ) -> Result<Option<ChangesPage>, Error> {
-    let Some(mut rows) = feed.of_workspace(context.workspace.id, after, &context.view)? else {
-        return Ok(None);
-    };
-    let mut listed = Listed::new(context);
-    while listed.changes.len() < limit && !listed.is_spent() {
-        match rows.next_change()? {
-            NextChange::Change(change) => listed.add(change)?,
-            NextChange::End => break,
-            NextChange::Lost => return Ok(None),
-        }
-    }
-    let (cursor, more) = rows.cursor();
-    Ok(Some(ChangesPage { changes: listed.changes, cursor, more }))
+    Ok(Listed::new(context).read(feed, after, limit)?.map(|(page, _)| page))
 }
 
 /// The changes of a page so far.
@@ -170,7 +200,16 @@ struct Listed<'c, 'a> {
     consents: BTreeMap<IdentifierId, Option<bool>>,
     /// The size of the rows that were read for them.
     consents_bytes: u64,
+    /// Whether changes have their causes, and not only ids and sections.
+    has_details: bool,
+    /// The holders of things, if their steps count as changes of them.
+    holders: Option<&'c Rows<'c>>,
+    touched: Touched,
 }
+
+/// The customers with new messages or identifiers, also if no visible section has changed. Each
+/// has the facts of these messages, or none if they are only routine events.
+type Touched = BTreeMap<IdentifierId, Option<FactSections>>;
 
 impl<'c, 'a> Listed<'c, 'a> {
     fn new(context: &'c ReadContext<'a>) -> Self {
@@ -182,7 +221,35 @@ impl<'c, 'a> Listed<'c, 'a> {
             updated: BTreeMap::new(),
             consents: BTreeMap::new(),
             consents_bytes: 0,
+            has_details: true,
+            holders: None,
+            touched: Touched::new(),
         }
+    }
+
+    /// Reads a page. None if some of its changes are deleted.
+    fn read(
+        mut self,
+        feed: &Feed,
+        after: &FeedCursor,
+        limit: usize,
+    ) -> Result<Option<(ChangesPage, Touched)>, Error> {
+        let context = self.context;
+        let Some(mut rows) = feed.of_workspace(context.workspace.id, after, &context.view)? else {
+            return Ok(None);
+        };
+        while self.changes.len() < limit && !self.is_spent() {
+            match rows.next_change()? {
+                NextChange::Change(change) => self.add(change)?,
+                NextChange::End => break,
+                NextChange::Lost => return Ok(None),
+            }
+        }
+        for change in self.changes.iter_mut().filter(|_| !self.has_details) {
+            (change.cause, change.fact, change.sample_message_ids) = (None, None, Vec::new());
+        }
+        let (cursor, more) = rows.cursor();
+        Ok(Some((ChangesPage { changes: self.changes, cursor, more }, self.touched)))
     }
 
     /// Whether the page has read so much that it takes no further log entry.
@@ -196,17 +263,19 @@ impl<'c, 'a> Listed<'c, 'a> {
                 for added in added {
                     let owner =
                         self.owners.of(self.context, added.anchor, added.strand, added.day)?;
-                    // Identity does not know the others yet, and reports their profiles later.
-                    if let Some(owner) = owner
-                        && let Some(sections) = self.changed_sections(owner, added.facts)?
-                    {
-                        self.update(owner, sections, Some(ChangeCause::Message));
+                    match owner {
+                        Some(owner) => self.add_messages(owner, added.facts)?,
+                        // Identity reports the profile of a new anchor later, and never a thing.
+                        None => self.add_step(IdentifierId(added.anchor.0))?,
                     }
                 }
             }
             FeedChange::Profiles { changes, members } => {
                 let named = changes.iter().flat_map(|change| change.new.iter().chain(&change.old));
                 let named: BTreeSet<IdentifierId> = named.copied().collect();
+                for id in named.iter().chain(&members) {
+                    self.touch(*id, FactSections::default());
+                }
                 for change in changes {
                     // It includes updates of its profiles.
                     let index = self.changes.len();
@@ -225,6 +294,40 @@ impl<'c, 'a> Listed<'c, 'a> {
             FeedChange::All(reason) => self.changes.push(everything(reason)),
         }
         Ok(())
+    }
+
+    fn add_messages(&mut self, owner: IdentifierId, facts: FactSections) -> Result<(), Error> {
+        if let Some(sections) = self.changed_sections(owner, facts)? {
+            self.update(owner, sections, Some(ChangeCause::Message));
+        }
+        if self.consents.get(&owner) != Some(&Some(false)) {
+            self.touch(owner, facts);
+        }
+        Ok(())
+    }
+
+    /// Adds a message under the id of a thing. It changes only what is derived for its holders.
+    fn add_step(&mut self, thing: IdentifierId) -> Result<(), Error> {
+        let Some(rows) = self.holders else { return Ok(()) };
+        let holders = rows.holders(thing, HOLDERS_MAX + 1)?;
+        if holders.len() > HOLDERS_MAX {
+            self.changes.push(everything(AllChanged::TooMany));
+            return Ok(());
+        }
+        for holder in holders {
+            if !self.context.disclosure.needs_consent() || self.has_consent(holder)? != Some(false)
+            {
+                self.touch(holder, FactSections::EVENTS);
+            }
+        }
+        Ok(())
+    }
+
+    fn touch(&mut self, profile: IdentifierId, facts: FactSections) {
+        let known = self.touched.entry(profile).or_default();
+        if !facts.contains(FactSections::ONLY_ACTIVITY) {
+            *known = Some(known.unwrap_or_default().with(facts));
+        }
     }
 
     /// The visible sections that interactions with these facts change. The list is empty if any can

@@ -1,0 +1,96 @@
+//! Preferences, and the changes by which a copy of them stays current.
+
+use std::time::Duration;
+
+use acquaint_api::ErrorCode;
+use acquaint_api::changes::{DerivedChangesBody, DerivedChangesQuery};
+use acquaint_api::experience::{CheckedComputedTrait, ComputedTraitRequest};
+use acquaint_api::profiles::{AssuredPreferences, PreferencesBody, PreferencesQuery};
+use futures::Stream;
+use reqwest::Method;
+
+use crate::client::parameters;
+use crate::{Client, ClientError};
+
+/// The wait of each request of a follower, unless its query has one.
+const FOLLOW_WAIT_SECONDS: u64 = 15;
+/// The pause after an empty page that is not the end, while the node catches up.
+const BEHIND_PAUSE: Duration = Duration::from_millis(100);
+
+impl Client {
+    /// Returns the preferences and consents of a customer. Those of an unknown one are empty.
+    pub async fn preferences(
+        &self,
+        key: &str,
+        query: &PreferencesQuery,
+    ) -> Result<AssuredPreferences, ClientError> {
+        let computed = query.computed.as_ref().map(|names| match names.is_empty() {
+            true => "true".to_owned(),
+            false => names.join(","),
+        });
+        let given = [
+            ("topic", query.topic.clone()),
+            ("scope", query.scope.clone()),
+            ("segments", query.segments.then(|| "true".to_owned())),
+            ("computed", computed),
+            ("proof", query.proof.then(|| "true".to_owned())),
+        ];
+        let call = self.authorized(Method::GET, &["v1", "profiles", key, "preferences"]);
+        match self.read(call.query(&given).query(&parameters(&query.at))).await {
+            Err(error) if error.code() == Some(ErrorCode::ProfileNotFound) => Ok(empty(query)),
+            result => result,
+        }
+    }
+
+    /// Returns a page of changes, with the derived sections of the query.
+    pub async fn derived_changes(
+        &self,
+        query: &DerivedChangesQuery,
+    ) -> Result<DerivedChangesBody, ClientError> {
+        let sections = Vec::from_iter(query.sections.names()).join(",");
+        let given = [
+            ("derived", Some(sections).filter(|names| !names.is_empty())),
+            ("cursor", query.cursor.as_ref().map(ToString::to_string)),
+            ("limit", query.limit.map(|limit| limit.to_string())),
+            ("wait", (query.wait_seconds > 0).then(|| query.wait_seconds.to_string())),
+        ];
+        let call = self.authorized(Method::GET, &["v1", "changes"]);
+        self.read(call.query(&given).query(&parameters(&query.at))).await
+    }
+
+    /// Returns page after page of changes, also empty ones. The stream ends after its first error:
+    /// begin another with the cursor of the last page.
+    pub fn follow_changes(
+        &self,
+        mut query: DerivedChangesQuery,
+    ) -> impl Stream<Item = Result<DerivedChangesBody, ClientError>> + use<> {
+        if query.wait_seconds == 0 {
+            query.wait_seconds = FOLLOW_WAIT_SECONDS;
+        }
+        futures::stream::try_unfold((self.clone(), query), |(client, mut query)| async move {
+            let page = client.derived_changes(&query).await?;
+            if page.more && page.changes.is_empty() {
+                tokio::time::sleep(BEHIND_PAUSE).await;
+            }
+            query.cursor = Some(page.cursor.clone());
+            Ok(Some((page, (client, query))))
+        })
+    }
+
+    /// Creates or replaces a computed trait, with warnings if it reads nothing.
+    pub async fn put_checked_computed_trait(
+        &self,
+        name: &str,
+        request: &ComputedTraitRequest,
+    ) -> Result<CheckedComputedTrait, ClientError> {
+        let call = self.authorized(Method::PUT, &["v1", "computed-traits", name]);
+        self.read(call.json(request)).await
+    }
+}
+
+/// The answer to a query for a customer without any data.
+pub(crate) fn empty(query: &PreferencesQuery) -> AssuredPreferences {
+    let segments = query.segments.then(Vec::new);
+    let computed = query.computed.as_ref().map(|_| Default::default());
+    PreferencesBody { segments, computed, ..PreferencesBody::default() }.into()
+}
