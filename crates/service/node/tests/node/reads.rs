@@ -103,7 +103,8 @@ async fn what_names_nobody_says_why() {
         .unwrap();
     let text = std::str::from_utf8(&json).unwrap();
     let body: LookupBody = serde_json::from_str(text).unwrap();
-    assert_eq!(serde_json::to_string(&body).unwrap(), text);
+    // The released type has no `link`.
+    assert_eq!(serde_json::to_string(&body).unwrap(), text.replace(r#","link":"server""#, ""));
     let answers = body.answers;
     assert!(answers[0].profile.is_some() && answers[0].error.is_none());
     assert_eq!(answers[1].error.as_ref().unwrap().code, ErrorCode::InvalidKey);
