@@ -40,6 +40,7 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
         let printed: Vec<&str> = printed.iter().map(|flag| flag.as_str().unwrap()).collect();
         let again = import(&server, &file, &printed);
         assert_eq!([&again["accepted"], &again["further"]], [0, 0], "{file}");
+        assert!(!again["warnings"].to_string().contains("another value"), "{file}: {again}");
     }
     let (yes, no) = (json!({"email_marketing": true}), json!({"email_marketing": false}));
     let ada = json!({"email_marketing": true, "sms_marketing": false, "phone_marketing": false,
@@ -193,4 +194,43 @@ async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
     assert!(stopped.stdout.starts_with(b"other.csv is a table of contacts"));
     assert!(String::from_utf8_lossy(&stopped.stderr).contains("--map 'Customer ID=userId'"));
     assert_eq!(server.get("/v1/profiles/email:zoe@example.com").await.0, 404);
+}
+
+#[tokio::test]
+async fn a_value_that_returns_in_a_later_list_is_warned_of() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let night = |status: &str| {
+        let rows =
+            format!("tom@example.com,Tom Vogt,active,2.0\nida@example.com,Ida Berg,{status},1");
+        import_text(&server, "night.csv", &format!("Email,Name,Membership,Level\n{rows}"))
+    };
+    for status in ["active", "active", "paused"] {
+        assert_eq!(night(status)["warnings"], Value::Null, "{status}");
+    }
+    let last = night("active");
+    let warning = last["warnings"][0].as_str().unwrap_or_default();
+    assert!(warning.starts_with("line 3 ") && warning.contains("`membership`;"), "{last}");
+}
+
+#[tokio::test]
+async fn a_ticket_has_the_first_response_of_its_row_or_none() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let table = "ticket_id,customer_id,subject,status,created_at,closed_at,first_response_minutes\n\
+                 T8,70,Lid,closed,2025-03-01T10:00:00Z,2025-03-03T10:00:00Z,12\n\
+                 T9,71,Cup,closed,2025-03-01T10:00:00Z,,\n";
+    import_text(&server, "tickets.csv", table);
+    let path = "/v1/measures/first_response.mean?from=2025-03-01&to=2025-03-31&consistency=strong";
+    let measure = loop {
+        let (status, measure) = server.get(path).await;
+        assert_eq!(status, 200, "{measure}");
+        if measure.get("building").is_none() {
+            break measure;
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    };
+    assert_eq!(
+        (measure["n"].as_u64(), measure["value"].as_f64()),
+        (Some(1), Some(720.0)),
+        "{measure}"
+    );
 }

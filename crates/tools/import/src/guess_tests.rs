@@ -10,13 +10,13 @@ use serde_json::{Value, json};
 use crate::file_tests::proposing;
 use crate::{File, Settings};
 
-fn open(table: &str, settings: &Settings) -> File {
+pub(crate) fn open(table: &str, settings: &Settings) -> File {
     let text = table.replace("TIME", "2025-03-01T10:00:00Z");
     File::open(settings, Box::new(Cursor::new(text))).unwrap()
 }
 
 /// The file after exactly these answers, each a part of the flags of its choice.
-fn answered(table: &str, answers: &[&str]) -> File {
+pub(crate) fn answered(table: &str, answers: &[&str]) -> File {
     let mut settings = proposing();
     let mut file = open(table, &settings);
     for answer in answers {
@@ -31,13 +31,13 @@ fn answered(table: &str, answers: &[&str]) -> File {
     file
 }
 
-fn effect(table: &str, answers: &[&str]) -> Value {
+pub(crate) fn effect(table: &str, answers: &[&str]) -> Value {
     let effect = json!(answered(table, answers).preview(true).unwrap().effect);
     assert_eq!(effect["rejected"], 0, "{table:.300}: {effect}");
     effect
 }
 
-fn messages(file: File) -> Vec<Value> {
+pub(crate) fn messages(file: File) -> Vec<Value> {
     let entries = file.lines.filter_map(|item| item.unwrap().ok());
     entries.map(|entry| serde_json::from_str(&entry.json).unwrap()).collect()
 }

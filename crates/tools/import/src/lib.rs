@@ -58,6 +58,8 @@ mod preview;
 mod proposal;
 mod replay;
 mod settings;
+#[cfg(test)]
+mod shape_tests;
 mod tables;
 mod text;
 mod transfer;
@@ -65,7 +67,7 @@ pub mod upload;
 mod values;
 mod warnings;
 
-pub use effect::{Comparison, Consents, Customers, Effect, Totals};
+pub use effect::{Comparison, Consents, Customers, Effect, LostValues, Totals};
 pub use error::Error;
 pub use file::File;
 pub use mapping::{Assignment, Formats, Kind};

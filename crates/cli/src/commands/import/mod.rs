@@ -26,7 +26,7 @@ use self::reading::Reading;
 use self::undo::Undo;
 use crate::connect::Connection;
 use crate::exit::{Exit, InvalidArguments};
-use crate::terminal::Progress;
+use crate::terminal::{Progress, printable};
 
 pub(crate) use acquaint_import::{Options, Rejects};
 
@@ -142,6 +142,10 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
     summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
+    for warning in summary.lost.warnings() {
+        eprintln!("warning: {}", printable(&warning));
+        summary.warnings.push(warning);
+    }
     summary.kind = proposal.and_then(|proposal| proposal.kind);
     summary::print(&summary, arguments.json)?;
     Ok(match summary.rejected {

@@ -121,3 +121,31 @@ async fn uploads_are_bounded_in_size_and_number_and_need_the_scope() {
     drop(slow);
     assert_eq!(surface.send(request(OWN, small())).await.status, 200);
 }
+
+#[tokio::test]
+async fn one_form_answers_for_all_values_of_a_status() {
+    let surface = Surface::open().await;
+    let file = "email,status\na@shop.example,subscribed\nb@shop.example,unsubscribed\n\
+                c@shop.example,zak\nd@shop.example,zek\n";
+    let page = surface.send(request(OWN, form("", file, ""))).await.text;
+    assert_eq!(page.matches("<fieldset").count(), 1, "{page}");
+    let answers = ["answer1", "answer2"].map(|name| {
+        let select = page.split(&format!("name=\"{name}\"")).nth(1).expect(&page);
+        let option = select.split("<option value=\"").nth(2).unwrap().split('"').next().unwrap();
+        let value = option.replace("&quot;", "\"");
+        format!("--edge\r\nContent-Disposition: form-data; name={name}\r\n\r\n{value}\r\n")
+    });
+    let preview = surface.send(request(OWN, answers.concat() + &form("", file, ""))).await;
+    assert!(preview.text.contains("What the import will do"), "{preview:?}");
+}
+
+#[tokio::test]
+async fn a_value_that_is_lost_as_a_duplicate_is_named() {
+    let surface = Surface::open().await;
+    for (plan, is_lost) in [("active", false), ("paused", false), ("active", true)] {
+        let file = format!("email,membership\nada@shop.example,{plan}\n");
+        let start = started(&surface, &file).await;
+        let end = surface.send(request(OWN, form(&start.text, &file, "continue"))).await;
+        assert_eq!(end.text.contains("now has another value"), is_lost, "{end:?}");
+    }
+}

@@ -1,7 +1,9 @@
-//! The effect of a file on a workspace, computed before anything is sent.
+//! The effect of a file on a workspace, computed before anything is sent, and the values that its
+//! duplicates have lost.
 
 mod check;
 mod customers;
+mod lost_values;
 mod money;
 
 use std::collections::BTreeMap;
@@ -13,6 +15,7 @@ use serde_json::Value;
 
 use self::customers::People;
 pub use self::customers::{Comparison, Customers};
+pub use self::lost_values::LostValues;
 use self::money::Ledger;
 pub use self::money::Totals;
 use crate::error::Error;

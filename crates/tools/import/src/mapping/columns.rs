@@ -1,6 +1,7 @@
 //! A mapping that is applied to a header. It turns rows into messages.
 
 use csv::StringRecord;
+use serde_json::Value;
 
 use super::column_names::member;
 use super::csv_target::Target;
@@ -9,6 +10,7 @@ use super::formats::Formats;
 use super::orders::Outcome;
 use crate::values::cells::is_missing;
 use crate::values::numbers::number;
+use crate::values::phones::{Country, is_national};
 
 /// The target of each column of one file.
 #[derive(Debug)]
@@ -26,15 +28,16 @@ pub(crate) struct Columns {
 }
 
 impl Columns {
-    /// The property that a column of deliveries fills too. The derived ids of stored orders
-    /// depend on it.
-    fn property_of_delivery(&self, index: usize, target: &Target) -> Option<Target> {
-        let property =
-            target.is_delivery().then(|| target.as_property(member(&self.names[index])))?;
+    /// The trait or property that a column of deliveries or of countries fills too. The derived ids
+    /// of stored orders depend on it.
+    fn copy_of(&self, index: usize, target: &Target) -> Option<Target> {
+        let root = if self.is_events { "properties" } else { "traits" };
+        let has_copy = target.is_delivery() || target.is_at(&["phone", "country"]);
+        let copy = has_copy.then(|| target.as_member(root, member(&self.names[index])))?;
         let constants = self.constants.iter().map(|(target, _)| target);
         let is_taken =
-            self.targets.iter().flatten().chain(constants).any(|one| one.excludes(&property));
-        (!is_taken).then_some(property)
+            self.targets.iter().flatten().chain(constants).any(|one| one.excludes(&copy));
+        (!is_taken && !copy.is_identifier()).then_some(copy)
     }
 
     /// The filled cells of the mapped columns, with their indexes.
@@ -106,15 +109,16 @@ impl Columns {
             let named = |text: &str| format!("column `{}`: {text}", self.names[index]);
             let before = draft.remarks.len();
             target.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
-            if let Some(property) = self.property_of_delivery(index, target) {
+            if let Some(copy) = self.copy_of(index, target) {
                 // The remarks on the cell are made already.
                 let remarks = draft.remarks.len();
-                property.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
+                copy.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
                 draft.remarks.truncate(remarks);
             }
             draft.remarks[before..].iter_mut().for_each(|remark| *remark = named(remark));
             currency = currency.or(target.currency(text));
         }
+        complete_phones(&mut draft);
         let message = &mut draft.message;
         if let Some(code) = currency {
             let stated = object(message, "properties")?.entry("currency").or_insert(code.into());
@@ -128,6 +132,27 @@ impl Columns {
         }
         Ok(draft)
     }
+}
+
+/// Gives the national numbers of a row the calling code of its `phone.country`.
+fn complete_phones(draft: &mut Draft) {
+    let Some(phone) = draft.message.remove("phone") else { return };
+    let Some(text) = phone["country"].as_str().filter(|text| !is_missing(text)) else { return };
+    let country = Country::parse(text);
+    let mut complete = |value: &mut Value| {
+        let Some(number) = value.as_str().filter(|number| is_national(number)) else { return };
+        match country.as_ref().and_then(|country| country.complete(number)) {
+            Some(whole) => *value = whole.into(),
+            None => draft
+                .remarks
+                .push(format!("`{text}` is not the country of a phone, and is left out")),
+        }
+    };
+    let first = draft.message.get_mut("traits").and_then(|traits| traits.get_mut("phone"));
+    first.into_iter().for_each(&mut complete);
+    let ids = draft.message.get_mut("context").and_then(|all| all.get_mut("externalIds"));
+    let ids = ids.and_then(Value::as_array_mut).into_iter().flatten();
+    ids.filter(|id| id["type"] == "phone").filter_map(|id| id.get_mut("id")).for_each(complete);
 }
 
 /// `1 cell`, `2,000 cells`.

@@ -124,10 +124,14 @@ impl FromStr for Target {
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
             ["item", "price" | "quantity" | "total"]
             | ["order", "refunded"]
-            | ["ticket", "score" | "minutes" | "hours" | "days"] => (at(&parts), Kind::Number),
+            | ["ticket", "score" | "minutes" | "hours" | "days"]
+            | ["ticket", "reply_seconds" | "reply_minutes" | "reply_hours" | "reply_days"] => {
+                (at(&parts), Kind::Number)
+            }
             ["traits" | "properties" | "context" | "item" | "account", _, ..]
             | ["order", "status" | "outcome"]
-            | ["ticket", "status"] => (at(&parts), Kind::Text),
+            | ["phone", "country"]
+            | ["ticket", "status" | "reply_duration"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),
             ["vendor", system] => (Destination::Vendor(system.into()), Kind::Text),
             ["record", namespace] => (Destination::Record(namespace.into()), Kind::Text),
@@ -194,9 +198,9 @@ impl Target {
         self.is_at(&["order", "delivered"])
     }
 
-    /// The target of the same type in a property.
-    pub(crate) fn as_property(&self, name: String) -> Self {
-        Self { destination: Destination::Path(vec!["properties".into(), name]), ..self.clone() }
+    /// The target of the same type in a trait or a property.
+    pub(crate) fn as_member(&self, root: &str, name: String) -> Self {
+        Self { destination: Destination::Path(vec![root.into(), name]), ..self.clone() }
     }
 
     pub(crate) fn is_typed(&self) -> bool {

@@ -14,6 +14,10 @@ pub(crate) struct Draft {
     pub(crate) message: Members,
     /// Whether the table has events.
     pub(crate) is_event: bool,
+    /// Whether its values are cells, which a spreadsheet can have changed.
+    pub(crate) has_cells: bool,
+    /// The message from which its id is derived, if that is not its own.
+    pub(crate) stands_for: Option<Members>,
     /// Dated consents, later steps of an order, and a membership.
     pub(crate) further: Vec<Members>,
     /// The id of the customer in the system whose export the table is.

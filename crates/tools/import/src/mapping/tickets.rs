@@ -3,17 +3,26 @@
 //! - The status is newer than the dates beside it: a reopened ticket keeps the time of its
 //!   solution.
 //! - No step is earlier than the opening, which would open the ticket again.
+//! - A ticket that is solved at an unknown time has no opening, so that it has no durations.
 
 use jiff::SignedDuration;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::draft::{Draft, object};
 use super::orders::instant;
 use super::words::WORDS;
+use crate::values::cells::{clock_seconds, is_missing};
 
 const SOLVED: &str = "Ticket Solved";
 /// The members with the time to the solution, and the seconds of their units.
 const DURATIONS: [(&str, f64); 3] = [("minutes", 60.0), ("hours", 3_600.0), ("days", 86_400.0)];
+/// The same for the time to the first reply.
+const REPLY_DURATIONS: [(&str, f64); 4] = [
+    ("reply_seconds", 1.0),
+    ("reply_minutes", 60.0),
+    ("reply_hours", 3_600.0),
+    ("reply_days", 86_400.0),
+];
 
 /// Turns the members `ticket.…` into further events.
 pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
@@ -29,12 +38,23 @@ pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
         }
         Some(time)
     });
-    let duration = DURATIONS.iter().find_map(|(unit, seconds)| {
-        let count = steps[unit].as_f64().filter(|count| *count >= 0.0)?;
-        SignedDuration::try_from_secs_f64((count * seconds).round()).ok()
+    let after_opening = |duration: Option<SignedDuration>| {
+        Some(json!(opened?.checked_add(duration?).ok()?.to_string()))
+    };
+    let duration = duration_in(&steps, &DURATIONS);
+    let computed = after_opening(duration);
+    let wait = duration_in(&steps, &REPLY_DURATIONS).or_else(|| {
+        let text = steps["reply_duration"].as_str().filter(|text| !is_missing(text))?;
+        let seconds = clock_seconds(text);
+        if seconds.is_none() {
+            ticket
+                .remarks
+                .push(format!("`{text}` is no duration such as 1:05:00, and is left out"));
+        }
+        seconds.map(SignedDuration::from_secs)
     });
-    let computed = duration.and_then(|duration| opened?.checked_add(duration).ok());
-    let computed = computed.map(|time| json!(time.to_string()));
+    let computed_reply = after_opening(wait);
+    let replied = replied.or(computed_reply.as_ref());
     let is_solved = match steps["status"].as_str() {
         Some(status) if WORDS.tickets.solved.has(status) => true,
         Some(status) if WORDS.tickets.open.has(status) => false,
@@ -51,6 +71,11 @@ pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
     }
     if is_solved && opened.is_some() {
         ticket.add_event(SOLVED, end, json!({"ticket_id": id}));
+        if end.is_none() {
+            // Release 0.2.0 sent both steps, so the row has the id that it gave to the solution.
+            ticket.stands_for = ticket.further.pop();
+            ticket.message.insert("event".to_owned(), SOLVED.into());
+        }
     } else if is_solved {
         // An opening without a time counts at its receipt, after the solution.
         ticket.message.insert("event".to_owned(), SOLVED.into());
@@ -61,4 +86,12 @@ pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
         ticket.add_event("Survey Answered", end, answer);
     }
     Ok(())
+}
+
+/// The first of these members that has a duration.
+fn duration_in(steps: &Value, units: &[(&str, f64)]) -> Option<SignedDuration> {
+    units.iter().find_map(|(unit, seconds)| {
+        let count = steps[unit].as_f64().filter(|count| *count >= 0.0)?;
+        SignedDuration::try_from_secs_f64((count * seconds).round()).ok()
+    })
 }

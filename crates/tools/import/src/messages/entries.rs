@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::contact_id::ContactIds;
 use super::entry::{Entry, Reject};
+use super::float_ids;
 use super::message_id::MessageIds;
 use crate::mapping::{Draft, Members, vendor_ids};
 
@@ -19,6 +20,8 @@ const REMARKS_MAX: usize = 10;
 #[derive(Default)]
 pub(crate) struct Entries {
     pub(crate) ready: VecDeque<Result<Entry, Reject>>,
+    /// The first id of an order, a ticket or an account that has lost its `.0`.
+    pub(super) float_id: Option<String>,
     message_ids: MessageIds,
     contact_ids: ContactIds,
 }
@@ -26,8 +29,11 @@ pub(crate) struct Entries {
 impl Entries {
     /// Finishes the messages of a line. `content` is the text that its id is derived from.
     pub(crate) fn add(&mut self, line: u64, draft: Draft, content: &str) -> io::Result<()> {
-        let Draft { mut message, further, mut remarks, vendor_id, .. } = draft;
+        let Draft { mut message, further, mut remarks, vendor_id, has_cells, .. } = draft;
         self.message_ids.ensure(&mut message, content)?;
+        if has_cells {
+            self.mend_ids(&mut message);
+        }
         mark_undated_consent(&mut message);
         // The node corrects clocks by `sentAt`. The time at which the line was first sent would
         // move the timestamps to the day of the import.
@@ -48,12 +54,20 @@ impl Entries {
         for mut event in further {
             let content = serde_json::to_string(&event)?;
             self.message_ids.ensure(&mut event, &content)?;
+            if has_cells {
+                self.mend_ids(&mut event);
+            }
             event.extend(
                 message.get("anonymousId").map(|id| ("anonymousId".to_owned(), id.clone())),
             );
             self.add_further(line, serde_json::to_string(&event)?);
         }
         Ok(())
+    }
+
+    fn mend_ids(&mut self, message: &mut Members) {
+        let mended = float_ids::mend(message);
+        self.float_id = self.float_id.take().or(mended);
     }
 
     /// Adds a complete message to those of a line that has one already.

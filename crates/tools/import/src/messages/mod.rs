@@ -4,6 +4,7 @@ mod contact_id;
 mod entries;
 mod entry;
 mod exported;
+mod float_ids;
 mod lines;
 mod message_id;
 mod table_lines;

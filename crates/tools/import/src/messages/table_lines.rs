@@ -12,6 +12,7 @@ use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, ticket
 use crate::tables::kept_rows::KeptRows;
 use crate::tables::{OrderRows, Table};
 use crate::text::Row;
+use crate::warnings::excerpt;
 
 /// A table with its mapping.
 pub(crate) struct TableLines {
@@ -74,8 +75,17 @@ impl TableLines {
             Ok(draft) => {
                 // Derived from the message, so that columns without a target and their order do
                 // not matter.
-                let content = serde_json::to_string(&draft.message)?;
+                let content =
+                    serde_json::to_string(draft.stands_for.as_ref().unwrap_or(&draft.message))?;
+                let is_warned = entries.float_id.is_some();
                 entries.add(line, draft, &content)?;
+                if let Some(id) = entries.float_id.as_ref().filter(|_| !is_warned) {
+                    self.table.warnings.add(&format!(
+                        "ids such as `{}` are read without `.0`; if version 0.2.0 or earlier has \
+                         imported them with it, undo that import, or changed rows count twice",
+                        excerpt(id)
+                    ));
+                }
             }
             Err((reason, detail)) => {
                 let content: Vec<&str> = rows.iter().map(|row| row.content.as_str()).collect();
@@ -104,6 +114,7 @@ impl TableLines {
                 orders::join(rows.iter().map(of_row).collect::<Result<_, _>>()?).map_err(invalid)?
             }
         };
+        draft.has_cells = !self.table.is_members;
         tickets::add_steps(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
         accounts::add_membership(&mut draft);

@@ -21,9 +21,13 @@ impl<'a> Planner<'a> {
             self.assign(index, "properties.order_id");
         }
         self.group_rows();
+        if self.kind == Kind::Tickets {
+            self.map_reply_duration();
+        }
         for (index, target) in self.known() {
             self.map_known(index, target);
         }
+        self.release_categories();
         self.apply_layouts();
         match self.kind {
             Kind::Contacts => {}
@@ -33,12 +37,16 @@ impl<'a> Planner<'a> {
             Kind::Events => self.map_events(),
         }
         self.map_people();
+        self.map_phone_country();
         self.map_consents(file);
         self.map_time();
         if let Some(times) = self.column("timestamp").filter(|_| self.kind != Kind::Contacts) {
             self.warn_of_gap(times, "count for today");
         }
         self.advise_on_accounts();
+        self.ask_for_order_id();
+        self.doubt = self.doubt_contacts();
+        self.name_unread_columns();
         self.map_rest();
         self.redact_secrets();
     }
@@ -162,6 +170,8 @@ impl<'a> Planner<'a> {
         let is_undated = || column.values().next().is_some() && !column.values().any(is_date);
         let is_step =
             target.starts_with("ticket.") && target.parse().is_ok_and(|one| Target::is_time(&one));
+        let is_first_name = WORDS.names.has(&column.name);
+        let is_bare_name = is_first_name || member(&column.name) == "name";
         let target = match target {
             "other" => return drop(self.assign_other(index, column.kind())),
             _ if ROLES.contains(&target) => return,
@@ -195,10 +205,11 @@ impl<'a> Planner<'a> {
                 _ => return,
             },
             // In a table of events, a bare `Name` can be that of a product.
-            "traits.name"
-                if member(&column.name) == "name" && !self.is_name_of_customer(column) =>
-            {
-                return;
+            "traits.name" if is_bare_name && !self.is_name_of_customer(column) => return,
+            // In French, `Nombre` is a count.
+            "traits.name" if is_first_name && column.has_numbers() => return,
+            "traits.name" if is_first_name && self.expects("traits.lastName") => {
+                "traits.firstName".to_owned()
             }
             // Beside a first name, `Name` is the last name.
             "traits.name"

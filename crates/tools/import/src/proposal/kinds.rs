@@ -6,6 +6,8 @@ use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, com
 
 /// The repeated customers from which a table is no plain list of contacts.
 const REPEATS_MIN: usize = 3;
+/// The kinds that are offered if nothing hints at one.
+const USUAL: [Kind; 5] = [Kind::Contacts, Kind::Events, Kind::Orders, Kind::Tickets, Kind::Answers];
 
 /// The kind that the given targets and constants leave.
 pub(super) fn of_mapping(
@@ -64,9 +66,15 @@ fn repeats(column: &Column) -> bool {
     repeats >= REPEATS_MIN && 4 * repeats > count
 }
 
-pub(super) fn question(kinds: &[Kind]) -> Question {
-    let question = Question::new("the table does not show what a row is");
-    kinds.iter().fold(question, |question, kind| {
+/// The question what a row is, if there are several kinds or a reason to doubt the only one.
+pub(super) fn question(kinds: &[Kind], doubt: Option<String>) -> Option<Question> {
+    const REASON: &str = "the table does not show what a row is";
+    let (reason, kinds) = match doubt {
+        Some(doubt) => (format!("{REASON}: {doubt}"), &USUAL[..]),
+        None if kinds.len() > 1 => (REASON.to_owned(), kinds),
+        None => return None,
+    };
+    Some(kinds.iter().fold(Question::new(reason), |question, kind| {
         question.or(kind.row(), [("--kind", kind.name().to_owned())])
-    })
+    }))
 }

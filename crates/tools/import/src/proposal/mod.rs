@@ -2,6 +2,7 @@
 //!
 //! - It consists of flags of the import, so the printed command does what `--auto` does.
 //! - The kind of the table is decided first. It selects the layouts.
+//! - A table that shows no kind has contacts only if the shape of its values does not contradict.
 //! - The name of a column decides the target, and the values decide the type.
 //! - A column with an unknown name becomes a trait or a property, so that none is forgotten.
 //! - A doubt about a person, a consent or money is a question. Any other assumption is a warning.
@@ -19,7 +20,9 @@ mod question;
 mod rare_rows;
 mod sample;
 mod secrets;
+mod shapes;
 mod statuses;
+mod tickets;
 mod totals;
 
 use std::collections::BTreeMap;
@@ -86,6 +89,10 @@ struct Planner<'a> {
     layouts: Layouts,
     warnings: &'a Warnings,
     kind: Kind,
+    /// Whether the table has contacts only because nothing names another kind.
+    is_kind_assumed: bool,
+    /// The evidence against that assumption.
+    doubt: Option<String>,
     /// The lines of each order that has several, without credits.
     orders: Vec<Vec<u64>>,
     /// By column.
@@ -109,7 +116,8 @@ impl Proposal {
         let given = &settings.mapping();
         let targets = given_targets(&sample, given);
         let is_complete = settings.kind.is_none() && targets.iter().all(Option::is_some);
-        let kinds = match settings.kind.or_else(|| kinds::of_mapping(&sample, &targets, given)) {
+        let given_kind = settings.kind.or_else(|| kinds::of_mapping(&sample, &targets, given));
+        let kinds = match given_kind {
             Some(kind) => vec![kind],
             None if is_complete => vec![Kind::Contacts],
             None => kinds::of_columns(&sample),
@@ -126,6 +134,8 @@ impl Proposal {
             layouts,
             warnings,
             kind: kinds[0],
+            is_kind_assumed: given_kind.is_none() && kinds == [Kind::Contacts],
+            doubt: None,
             is_given: targets.iter().map(Option::is_some).collect(),
             taken: Vec::new(),
             orders: Vec::new(),
@@ -147,10 +157,11 @@ impl Proposal {
             planner.constant("context.undated:bool", "true");
         }
         planner.check();
+        let of_kind = kinds::question(&kinds, planner.doubt.take());
         let mut proposal = planner.finish(given);
-        if kinds.len() > 1 {
+        if let Some(question) = of_kind {
             // The other questions depend on its answer.
-            (proposal.kind, proposal.questions) = (None, vec![kinds::question(&kinds)]);
+            (proposal.kind, proposal.questions) = (None, vec![question]);
         }
         proposal
     }
@@ -259,7 +270,7 @@ impl<'a> Planner<'a> {
             self.questions = vec![Question::new("a header: the file is empty")];
         } else if self.sample.columns.iter().any(|column| is_address(&column.name)) {
             let reason = format!("a header: line {line} has an email address in place of a name");
-            self.questions = vec![Question::new(reason)];
+            (self.questions, self.doubt) = (vec![Question::new(reason)], None);
         } else if !self.has_any(Target::is_identifier) {
             self.questions.insert(0, self.identifier_question());
         }

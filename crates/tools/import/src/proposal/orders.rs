@@ -226,7 +226,9 @@ impl<'a> Planner<'a> {
                      order.outcome a status"
                 ));
             } else if is_computed
-                && (patterns.discount.is_in(name) || patterns.money.is_in(name))
+                && (patterns.discount.is_in(name)
+                    || patterns.money.is_in(name)
+                    || column.has_amounts())
                 && column.kind() == ":number"
             {
                 self.warnings.add(&format!(

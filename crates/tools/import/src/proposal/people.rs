@@ -5,10 +5,16 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Planner;
-use super::question::Question;
+use super::question::{Question, map};
 use super::sample::Column;
-use crate::mapping::{Kind, Target, WORDS, is_code};
+use crate::mapping::{Kind, Target, WORDS, boolean, is_code};
 use crate::tables::is_address;
+use crate::values::phones::{Country, is_national};
+use crate::warnings::excerpt;
+
+/// The different values up to which a column can have tiers in place of ids.
+const TIERS_MAX: usize = 12;
+const PHONE_COUNTRY: &str = "phone.country";
 
 impl<'a> Planner<'a> {
     pub(super) fn map_people(&mut self) {
@@ -34,6 +40,92 @@ impl<'a> Planner<'a> {
                 "`{}` is no login, and becomes a trait; if your other data has these ids as \
                  userId, map it to userId",
                 id.name
+            ));
+        }
+    }
+
+    /// Takes the identifier from a column that has only its name, such as a card with `Gold`.
+    pub(super) fn release_categories(&mut self) {
+        for (index, column) in self.sample.columns.iter().enumerate() {
+            let is_word =
+                |one: &str| one.starts_with(char::is_alphabetic) && boolean(one).is_some();
+            let is_category = match self.targets[index].as_deref() {
+                _ if self.is_given[index] => false,
+                Some("userId") => column.values().all(is_word),
+                Some(target) => target.starts_with("id.") && self.has_tiers(column),
+                None => false,
+            };
+            if let Some(value) = column.values().next().filter(|_| is_category) {
+                self.warnings.add(&format!(
+                    "`{}` has few values, such as `{}`, and identifies nobody",
+                    column.name,
+                    excerpt(value)
+                ));
+                self.assign_other(index, column.kind());
+            }
+        }
+    }
+
+    /// Whether a column has few values, which are words or digits, or which customers share.
+    fn has_tiers(&self, column: &Column) -> bool {
+        let words = column.values().filter(|value| !value.contains(char::is_numeric)).count();
+        let is_digit = |value: &str| value.strip_suffix(".0").unwrap_or(value).len() == 1;
+        let mut owners = ["userId", "traits.email"].into_iter().filter_map(|one| self.column(one));
+        let different = column.distinct().len();
+        different <= TIERS_MAX
+            && (2 * words > column.values().count()
+                || different < column.cells.len() && column.values().all(is_digit)
+                || owners.any(|owners| is_shared(column, owners)))
+    }
+
+    /// Finds the country of national phone numbers. The country of an address is only named.
+    pub(super) fn map_phone_country(&mut self) {
+        let mut phones = self.sample.columns.iter().zip(&self.targets).filter(|(_, target)| {
+            target.as_deref().is_some_and(|target| super::path(target) == "traits.phone")
+        });
+        let national = phones.find(|(column, _)| column.values().any(is_national));
+        let Some((phone, _)) = national.filter(|_| !self.has(PHONE_COUNTRY)) else { return };
+        let patterns = &WORDS.patterns;
+        let mut countries = self.unmapped();
+        countries.retain(|(_, column)| {
+            column.mostly(|value| Country::parse(value).is_some())
+                && !patterns.stranger.is_in(&column.name)
+        });
+        let has_codes = |column: &Column| column.values().any(|one| one.starts_with('+'));
+        let has_digits = |column: &Column| column.mostly(|one| one.contains(char::is_numeric));
+        // A calling code is better evidence than the letters of a country.
+        countries.sort_by_key(|(_, column)| !has_digits(column));
+        let find = |is_it: &dyn Fn(&Column) -> bool| countries.iter().find(|(_, one)| is_it(one));
+        let is_country = |column: &Column| patterns.country.is_in(&column.name);
+        let is_named = |column: &Column| {
+            patterns.calling_code.is_in(&column.name) || is_country(column) && has_codes(column)
+        };
+        let is_doubtful = |column: &Column| {
+            has_codes(column)
+                || is_country(column) && has_digits(column) && !patterns.id.is_in(&column.name)
+        };
+        let lack = format!("`{}` has numbers without a calling code", phone.name);
+        let codes = countries.iter().filter(|(_, one)| is_named(one) && has_digits(one));
+        if let [(_, one), (_, other), ..] = Vec::from_iter(codes)[..] {
+            // Each belongs to another phone, and a row has one country.
+            self.warnings.add(&format!(
+                "{lack}, which count for the workspace's country; if one of `{}` and `{}` holds for \
+                 all phones, map it to {PHONE_COUNTRY}",
+                one.name, other.name
+            ));
+        } else if let Some((index, column)) = find(&is_named) {
+            self.assign(*index, PHONE_COUNTRY);
+            self.warnings.add(&format!("{lack}, and takes it from `{}`", column.name));
+        } else if let Some((_, column)) = find(&is_doubtful) {
+            let question = Question::new(format!("{lack}, which `{}` can have", column.name))
+                .or("it is the calling code", [map(column, PHONE_COUNTRY)])
+                .or("the numbers are of the workspace's country", [self.as_plain(column)]);
+            self.questions.push(question);
+        } else if let Some((_, column)) = find(&|one| is_country(one) && !has_digits(one)) {
+            self.warnings.add(&format!(
+                "{lack}, which count for the workspace's country; if `{}` has theirs, map it to \
+                 {PHONE_COUNTRY}",
+                column.name
             ));
         }
     }
@@ -123,7 +215,15 @@ impl<'a> Planner<'a> {
         });
         let (addresses, mut logins): (Vec<_>, Vec<_>) =
             free.partition(|(_, column)| column.mostly(is_address));
-        logins.retain(|(_, column)| is_candidate(column));
+        // Without a known name, the shape shows the ids. That of an order or a ticket is no login.
+        let by_shape =
+            self.kind == Kind::Contacts && !logins.iter().any(|(_, column)| is_candidate(column));
+        logins.retain(|(_, column)| match by_shape {
+            true => {
+                column.has_row_ids() || column.has_ids() && WORDS.patterns.id.is_in(&column.name)
+            }
+            false => is_candidate(column),
+        });
         if logins.is_empty() && addresses.is_empty() {
             return Question::new(format!(
                 "an identifier: --map a column of the header in line {} to userId, traits.email, \

@@ -29,6 +29,9 @@ pub struct Choice {
     /// The name of a text of the user, such as `ZONE`, that completes the last flag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub blank: Option<&'static str>,
+    /// The value that it decides, if the question is about several values of a column.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
 }
 
 impl Choice {
@@ -47,6 +50,25 @@ impl Question {
         Self { reason: reason.into(), choices: Vec::new() }
     }
 
+    /// The values that each need a choice, unless a choice without a value decides for all.
+    pub fn values(&self) -> Vec<&str> {
+        let mut values = Vec::from_iter(self.choices.iter().filter_map(|one| one.value.as_deref()));
+        values.dedup();
+        values
+    }
+
+    /// The choices that decide this value alone, or without one those that answer the question.
+    pub fn choices_of<'a>(&'a self, value: Option<&'a str>) -> impl Iterator<Item = &'a Choice> {
+        self.choices.iter().filter(move |choice| choice.value.as_deref() == value)
+    }
+
+    /// Adds the choices of the question on one of several values.
+    pub(super) fn or_value(mut self, value: &str, own: Self) -> Self {
+        let of_value = |choice| Choice { value: Some(value.to_owned()), ..choice };
+        self.choices.extend(own.choices.into_iter().map(of_value));
+        self
+    }
+
     /// The question whether a column has the logins of the workspace.
     pub(crate) fn of_login(reason: String, column: &str) -> Self {
         let as_trait = format!("{column}=traits.file_{}", member(column));
@@ -61,7 +83,7 @@ impl Question {
         flags: impl IntoIterator<Item = Flag>,
     ) -> Self {
         let flags = flags.into_iter().collect();
-        self.choices.push(Choice { label: label.into(), flags, blank: None });
+        self.choices.push(Choice { label: label.into(), flags, blank: None, value: None });
         self
     }
 
@@ -82,6 +104,7 @@ impl Question {
             label,
             flags: vec![(flag, start.to_owned())],
             blank: Some(blank),
+            value: None,
         });
         self
     }

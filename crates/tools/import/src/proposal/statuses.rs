@@ -1,15 +1,15 @@
-//! The statuses of orders and tickets. Each value is known, or is a question.
+//! The statuses of orders. Each value is known, or is in the question on its column.
 
 use super::Planner;
 use super::question::{Question, map, skip, translation};
-use super::sample::{Column, number};
+use super::sample::Column;
 use crate::mapping::orders::Outcome;
 use crate::mapping::{WORDS, boolean, comparable, member};
 use crate::values::cells::is_missing;
 use crate::warnings::excerpt;
 
 const OUTCOME: &str = "order.outcome";
-/// The unknown values of a column that are asked for one by one.
+/// The unknown values of a column that one question lists.
 const UNKNOWN_MAX: usize = 12;
 
 impl<'a> Planner<'a> {
@@ -134,28 +134,31 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Asks for each unknown value. Every question also offers to do without the column.
+    /// Asks for all unknown values at once. The question also offers to do without the column.
     pub(super) fn ask_for_values(
         &mut self,
         column: &Column,
         unknown: &[&str],
         ask: impl Fn(&str) -> Question,
     ) {
-        let questions: Vec<Question> = match unknown.len() {
-            ..=UNKNOWN_MAX => {
-                let with_skip =
-                    |value: &&str| ask(value).or("leave such rows out", [skip(column, value)]);
-                unknown.iter().map(with_skip).collect()
+        let with_skip = |value: &str| ask(value).or("leave such rows out", [skip(column, value)]);
+        let question = match unknown {
+            [] => return,
+            [value] => with_skip(value),
+            _ if unknown.len() <= UNKNOWN_MAX => {
+                let listed = Vec::from_iter(unknown.iter().map(|one| excerpt(one))).join("`, `");
+                let reason = format!("the meanings of `{listed}` in `{}` are unknown", column.name);
+                let add = |all: Question, value: &&str| all.or_value(value, with_skip(value));
+                unknown.iter().fold(Question::new(reason), add)
             }
-            count => vec![Question::new(format!(
-                "`{}` has {count} unknown values, which --value can translate",
-                column.name
-            ))],
+            _ => Question::new(format!(
+                "`{}` has {} unknown values, which --value can translate",
+                column.name,
+                unknown.len()
+            )),
         };
-        for question in questions {
-            self.questions
-                .push(question.or("no value of the column has an effect", [self.as_plain(column)]));
-        }
+        self.questions
+            .push(question.or("no value of the column has an effect", [self.as_plain(column)]));
     }
 
     fn ask_for_items(&mut self, column: &Column) {
@@ -164,45 +167,6 @@ impl<'a> Planner<'a> {
         if !losses.is_empty() {
             self.questions.push(items_question(column, &losses));
         }
-    }
-
-    pub(super) fn map_tickets(&mut self) {
-        self.constant("event", "Ticket Opened");
-        if !self.has("properties.ticket_id") && self.has("ticket.") {
-            let mut ids = self.unmapped();
-            ids.retain(|(_, column)| column.is_unique());
-            let question = Question::new("an id of the tickets: --map it to properties.ticket_id");
-            self.questions.push(question.or_columns(&ids, "properties.ticket_id"));
-        }
-        let ends = ["ticket.solved", "ticket.minutes", "ticket.hours", "ticket.days"];
-        let has_end = ends.iter().any(|target| self.has(target));
-        let Some(status) = self.column("ticket.status") else {
-            if !has_end && !self.has("ticket.status") {
-                self.warnings
-                    .add("all tickets stay open: map a column to ticket.status or ticket.solved");
-            }
-            return;
-        };
-        let mut unknown = self.untranslated(status);
-        unknown.retain(|value| !WORDS.tickets.open.has(value) && !WORDS.tickets.solved.has(value));
-        self.ask_for_values(status, &unknown, |value| {
-            unknown_question(status, value)
-                .or("the ticket is open", [translation(status, value, "open")])
-                .or("the ticket is solved", [translation(status, value, "solved")])
-        });
-        if !has_end && status.values().any(|one| WORDS.tickets.solved.has(one)) {
-            self.warnings.add(
-                "a solved ticket ends at the latest time in its row, which changes the time to \
-                 resolution: map a column to ticket.solved",
-            );
-        }
-    }
-
-    /// Whether a value is a score from 1 to 5, or a layout makes it one.
-    pub(super) fn is_satisfaction(&self, value: &str) -> bool {
-        let mut words = self.layouts.all().filter_map(|layout| layout.values.get("ticket.score"));
-        number(value).is_some_and(|score| (1.0..=5.0).contains(&score))
-            || words.any(|words| words.contains_key(&comparable(value)))
     }
 }
 

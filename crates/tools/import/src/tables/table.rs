@@ -54,7 +54,7 @@ pub(crate) struct Table {
     identifiers: Vec<usize>,
     /// Only a sheet has them.
     missing_results: Option<MissingResults>,
-    warnings: Warnings,
+    pub(crate) warnings: Warnings,
 }
 
 impl Table {
@@ -286,6 +286,11 @@ pub(crate) fn is_address(cell: &str) -> bool {
     parts.is_some_and(|(mailbox, domain)| !mailbox.is_empty() && domain.contains('.'))
 }
 
+fn has_calling_code(cell: &str) -> bool {
+    const DIGITS_MIN: usize = 8;
+    cell.starts_with('+') && cell.bytes().filter(u8::is_ascii_digit).count() >= DIGITS_MIN
+}
+
 fn is_mapped(name: &str, mapping: &Mapping<'_>) -> bool {
     mapping.target_of(name).is_some() || name.parse::<Target>().is_ok()
 }
@@ -326,8 +331,10 @@ fn find_header(rows: &VecDeque<Row>, mapping: &Mapping<'_>) -> (usize, usize) {
         }
         let layouts = Layouts::of(names.iter().copied());
         let known = names.iter().filter(|name| is_mapped(name) || layouts.known(name).is_some());
-        let has_value = has_address || names.iter().any(|name| name.starts_with(char::is_numeric));
-        let known = known.count().saturating_sub(usize::from(has_value && !is_wide || has_address));
+        // A label such as `Mobile` beside a number is no name of a column.
+        let has_contact = has_address || names.iter().any(|name| has_calling_code(name));
+        let has_value = has_contact || names.iter().any(|name| name.starts_with(char::is_numeric));
+        let known = known.count().saturating_sub(usize::from(has_value && !is_wide || has_contact));
         // An unreadable header must be reported, and not be taken for a title.
         let score = (known, is_wide && !has_value || row.cells.is_err() && index == 0);
         if score > best_score {

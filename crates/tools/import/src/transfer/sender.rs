@@ -58,6 +58,16 @@ pub(crate) struct Answered {
     pub(crate) retries: u64,
 }
 
+impl Answered {
+    /// The lines that the node had before this batch was first sent.
+    pub(crate) fn duplicates(&self) -> Vec<&Entry> {
+        let answer = self.report.iter().filter(|_| self.retries == 0);
+        let judged = self.batch.entries.iter().zip(answer.flat_map(|one| &one.report.verdicts));
+        let duplicates = judged.filter(|(_, verdict)| verdict.verdict == VerdictKind::Duplicate);
+        duplicates.map(|(entry, _)| entry).collect()
+    }
+}
+
 /// The record of the lines with a reject or a note.
 pub(crate) trait Outcomes {
     /// Records a rejected line.
@@ -95,6 +105,7 @@ pub async fn load(
         count(&answered, &mut summary, &mut rejects)?;
         rejects.flush()?;
         advance(summary.lines() - before);
+        summary.lost.compare(client, answered.duplicates()).await;
     }
     reading.finish().await?;
     summary.seconds = begun.elapsed().as_secs_f64();

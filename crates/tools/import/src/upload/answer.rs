@@ -21,9 +21,10 @@ impl Answer {
     /// A choice of a question.
     pub fn of_choice(question: &Question, choice: &Choice) -> Self {
         let flags = choice.flags.iter().map(|(flag, value)| ((*flag).to_owned(), value.clone()));
+        let value = choice.value.as_ref().map(|value| format!("`{value}`: ")).unwrap_or_default();
         Self {
             subject: plain(&question.reason),
-            label: plain(&choice.label),
+            label: value + &plain(&choice.label),
             flags: flags.collect(),
             has_blank: choice.blank.is_some(),
         }

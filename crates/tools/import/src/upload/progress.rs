@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::wording::{of_note, of_reason, of_reject};
 use crate::transfer::Outcomes;
-use crate::{Reject, Summary};
+use crate::{LostValues, Reject, Summary};
 
 /// The different explanations that are kept. Further rejects have only their reason.
 const CAUSES_MAX: usize = 500;
@@ -39,6 +39,9 @@ pub struct Progress {
     /// The rejected rows by their cause.
     pub causes: Vec<Cause>,
     notes: BTreeMap<Note, Noted>,
+    /// The duplicates that would have changed a profile.
+    #[serde(default)]
+    pub lost: LostValues,
     /// The memberships of the last batch, if its step has ended before they were stored.
     pub(super) memberships: Vec<String>,
     /// Whether the outcome of the last attempt is unknown.

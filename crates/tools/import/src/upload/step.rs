@@ -127,6 +127,7 @@ impl Upload {
             count(&answered, &mut summary, progress).map_err(refusal)?;
             progress.advance(items, &summary);
             progress.memberships = self.memberships(&answered);
+            progress.lost.compare(service, answered.duplicates()).await;
             step.store_memberships(progress).await?;
         }
         (progress.is_complete, progress.is_uncertain) = (is_last, false);

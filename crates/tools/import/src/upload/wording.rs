@@ -50,10 +50,11 @@ const PHRASES: [(&str, &str); 27] = [
 const NO_IDENTIFIER: &str = "the row has no usable email address, phone or login";
 
 /// The targets that a form offers for every table, with their labels. That of a consent is derived.
-const COMMON: [(&str, &str); 14] = [
+const COMMON: [(&str, &str); 15] = [
     ("-", "left out"),
     ("traits.email", "email address"),
     ("traits.phone", "phone"),
+    ("phone.country", "country of the phone"),
     ("userId", "login"),
     ("traits.firstName", "first name"),
     ("traits.lastName", "last name"),
@@ -79,9 +80,12 @@ const OF_ORDERS: [(&str, &str); 9] = [
     ("item.price", "price of the item"),
     ("item.quantity", "quantity of the item"),
 ];
-const OF_TICKETS: [(&str, &str); 3] = [
+const OF_TICKETS: [(&str, &str); 6] = [
     ("properties.ticket_id", "ticket number"),
     ("ticket.status", "status of the ticket"),
+    ("ticket.replied", "time of the first reply"),
+    ("ticket.reply_minutes", "minutes to the first reply"),
+    ("ticket.reply_hours", "hours to the first reply"),
     ("ticket.solved", "time of the solution"),
 ];
 const OF_ANSWERS: [(&str, &str); 2] =
@@ -94,7 +98,7 @@ const OF_EVENTS: [(&str, &str); 3] = [
 
 static TARGET: LazyLock<Regex> = LazyLock::new(|| {
     let dotted =
-        r"(traits|properties|context|item|order|ticket|account|consent|optin|optout)(\.\w+)+";
+        r"(traits|properties|context|item|order|ticket|phone|account|consent|optin|optout)(\.\w+)+";
     pattern(&format!(r"\b({dotted}(:\w+)?|userId|groupId|anonymousId|messageId|timestamp)\b"))
 });
 static ADVICE: LazyLock<Regex> =

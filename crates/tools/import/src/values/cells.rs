@@ -50,6 +50,15 @@ pub(crate) fn unguarded(text: &str) -> &str {
     formula.or_else(|| text.strip_prefix('\'').filter(is_guarded)).unwrap_or(text)
 }
 
+/// The seconds of a duration such as `26:05:00`.
+pub(crate) fn clock_seconds(text: &str) -> Option<i64> {
+    let parts = text.split(':').map(|part| part.parse::<u32>().ok().map(i64::from));
+    match parts.collect::<Option<Vec<_>>>()?[..] {
+        [hours, minutes @ 0..60, seconds @ 0..60] => Some(3_600 * hours + 60 * minutes + seconds),
+        _ => None,
+    }
+}
+
 /// The values of a list: JSON, texts in quotes, or texts with a separator.
 pub(crate) fn list(text: &str) -> Vec<String> {
     let json = if text.starts_with('"') { format!("[{text}]") } else { text.to_owned() };

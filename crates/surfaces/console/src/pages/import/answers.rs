@@ -108,8 +108,12 @@ pub(super) fn read(form: &Fields) -> Result<(Vec<Answer>, Vec<String>), ServiceE
 
 /// The open questions. No choice is a default.
 pub(super) fn questions(all: &[Question]) -> Markup {
+    // A question has one field, and one more for each of its values.
+    let indexes = all.iter().scan(0, |next, question| {
+        Some(std::mem::replace(next, *next + 1 + question.values().len()))
+    });
     html! {
-        @for (index, question) in all.iter().enumerate() {
+        @for (index, question) in indexes.zip(all) {
             @if question.choices.is_empty() {
                 p.notice.bad { (sentence(&plain(&question.reason))) }
             } @else {
@@ -123,7 +127,20 @@ pub(super) fn questions(all: &[Question]) -> Markup {
 
 fn choices(index: usize, question: &Question) -> Markup {
     html! {
-        @for choice in &question.choices {
+        @for (field, value) in (index + 1..).zip(question.values()) {
+            label {
+                code { (text(value)) }
+                select name={"answer" (field)} {
+                    option value="" { "choose its meaning" }
+                    @for choice in question.choices_of(Some(value)) {
+                        option value=(json!(Answer::of_choice(question, choice))) {
+                            (plain(&choice.label))
+                        }
+                    }
+                }
+            }
+        }
+        @for choice in question.choices_of(None) {
             @let answer = Answer::of_choice(question, choice);
             label.check {
                 input type="radio" name={"answer" (index)} value=(json!(answer));

@@ -125,6 +125,7 @@ fn outcome(progress: &Progress) -> Markup {
         @for (note, count, line) in progress.notes() {
             p.notice { (sentence(note)) " " (counted(count, "time")) ", first in line " (line) "." }
         }
+        @for warning in progress.lost.warnings() { p.notice.warn { (sentence(&warning)) } }
         @if progress.unmarked > 0 {
             p.notice.warn { "Some rows cannot be undone, because a server needs an upgrade." }
         }

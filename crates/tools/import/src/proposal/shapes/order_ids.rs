@@ -1,0 +1,58 @@
+//! The id of the orders, if no name shows it.
+//!
+//! Without an id each row is an order. That is a question if the rows of some column's value have
+//! one customer and one time, as the items of an order do.
+
+use std::collections::HashMap;
+
+use super::contacts::is_identifier;
+use crate::mapping::{Target, WORDS, member};
+use crate::proposal::question::{Question, map};
+use crate::proposal::sample::Column;
+use crate::proposal::{Planner, path};
+
+const ORDER_ID: &str = "properties.order_id";
+
+impl Planner<'_> {
+    pub(in crate::proposal) fn ask_for_order_id(&mut self) {
+        let has_id = self.has(ORDER_ID) || self.has("properties.order_number");
+        if !self.kind.has_money() || has_id || !self.has_any(Target::is_identifier) {
+            return;
+        }
+        let mut ids = self.unmapped();
+        ids.retain(|(_, column)| column.has_ids() && !WORDS.patterns.person.is_in(&column.name));
+        let unique = ids.iter().find(|(_, column)| column.has_row_ids()).map(|(_, one)| &one.name);
+        let unique = unique.map(|name| format!("if `{name}` is their id, map it"));
+        ids.retain(|(_, column)| self.joins_rows(column));
+        if ids.is_empty() {
+            return self.warnings.add(&format!(
+                "the orders have no id, so each row is one, also if another source has sent it: \
+                 {} to {ORDER_ID}",
+                unique.as_deref().unwrap_or("map a column")
+            ));
+        }
+        // Under their own names, the columns give the messages of an import without the question.
+        let plain = ids.iter().map(|(_, column)| {
+            map(column, &format!("properties.{}{}", member(&column.name), column.kind()))
+        });
+        let question = Question::new("no column is certain to be the id of the order")
+            .or_columns(&ids, ORDER_ID)
+            .or("each row is an order of its own", plain);
+        // The questions on amounts depend on its answer.
+        self.questions.insert(0, question);
+    }
+
+    /// Whether values repeat, and four in five repetitions have the same customer and time.
+    fn joins_rows(&self, ids: &Column) -> bool {
+        let shared = self.columns_with(|one| is_identifier(one) || path(one) == "timestamp");
+        let (mut first_lines, mut repeats, mut conflicts) = (HashMap::new(), 0, 0);
+        for (line, id) in &ids.cells {
+            let first = *first_lines.entry(id).or_insert(*line);
+            if first != *line {
+                repeats += 1;
+                conflicts += usize::from(shared.iter().any(|one| one.differs(first, *line)));
+            }
+        }
+        repeats > 0 && 5 * conflicts <= repeats
+    }
+}

@@ -1,0 +1,61 @@
+//! Phone numbers whose country is in another cell.
+
+use acquaint_profile::{Identifier, NamespaceSpec, Region};
+
+use super::cells::NAMESPACES;
+
+/// The country of a phone number.
+pub(crate) enum Country {
+    /// The digits of a calling code.
+    Code(String),
+    Region(Region),
+}
+
+impl Country {
+    /// Reads `+44`, `0044`, `44`, `44.0` or `GB`.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let text = text.strip_suffix(".0").unwrap_or(text);
+        let code = text.strip_prefix('+').or(text.strip_prefix("00")).unwrap_or(text);
+        if matches!(code.as_bytes(), [b'1'..=b'9', rest @ ..]
+            if rest.len() < 3 && rest.iter().all(u8::is_ascii_digit))
+        {
+            return Some(Self::Code(code.to_owned()));
+        }
+        let letters = if text.eq_ignore_ascii_case("UK") { "GB" } else { text };
+        letters.parse().ok().map(Self::Region)
+    }
+
+    /// A national number with the calling code; none if the country cannot have it.
+    pub(crate) fn complete(&self, number: &str) -> Option<String> {
+        let canonical = Identifier::parse(spec()?, number).ok()?.value;
+        let (digits, extension) = canonical.split_once('x').unwrap_or((&canonical, ""));
+        let whole = match self {
+            Self::Region(region) => e164(digits, region)?,
+            Self::Code(code) => {
+                // Some rows have the code in both cells, without a plus sign.
+                let own = e164(digits, &Region::default())?;
+                match digits.starts_with(code) && own.strip_prefix('+') == Some(digits) {
+                    true => own,
+                    false => e164(&format!("+{code}{digits}"), &Region::default())?,
+                }
+            }
+        };
+        let mark = if extension.is_empty() { "" } else { " x" };
+        whole.starts_with('+').then(|| format!("{whole}{mark}{extension}"))
+    }
+}
+
+/// Whether a text is a phone number that does not name its country.
+pub(crate) fn is_national(text: &str) -> bool {
+    let phone = spec().and_then(|spec| Identifier::parse(spec, text).ok());
+    phone.is_some_and(|phone| !phone.value.starts_with('+') && !phone.value.starts_with("00"))
+}
+
+fn spec() -> Option<&'static NamespaceSpec> {
+    NAMESPACES.get("phone").map(|(_, spec)| spec)
+}
+
+fn e164(number: &str, region: &Region) -> Option<String> {
+    let spec = spec()?;
+    Some(Identifier::parse(spec, number).ok()?.matching_key(spec, region).value)
+}
