@@ -210,15 +210,16 @@ impl<'a> Customer<'a> {
         {
             return Cow::Owned(vec![Number(amount.0).to_value()]);
         }
-        match self.measured(event, path) {
+        let sent = event.values(path);
+        match sent.is_empty().then(|| self.measured(event, path)).flatten() {
             Some(text) => Cow::Owned(vec![Value::String(text)]),
-            None => Cow::Borrowed(event.values(path)),
+            None => Cow::Borrowed(sent),
         }
     }
 
-    /// A property as measures read it, such as `nps.class`, unless the sender has one of its name.
+    /// A property as measures read it, such as `nps.class`.
     fn measured(&self, event: &Event, path: &Path) -> Option<String> {
-        let (kind, name) = path.0.split_once('.').filter(|_| event.values(path).is_empty())?;
+        let (kind, name) = path.0.split_once('.')?;
         let answer = || event.answer.as_deref().filter(|answer| answer.survey.name() == kind);
         Some(match (kind, name) {
             ("order", "currency") => self.purchase_of(event)?.currency.to_string(),

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::{Money, Timestamp, Value};
 use unicode_normalization::UnicodeNormalization;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::comparison::{is_blank, spelled};
 use crate::condition::{ComputedTrait, Operator};
@@ -162,10 +163,16 @@ fn spelling(value: &Value) -> Cow<'_, str> {
     if text.is_ascii() { text } else { text.nfc().collect() }
 }
 
+/// The spelling after its hash, which decides most comparisons without a call.
+fn hashed(value: &Value) -> (u64, Cow<'_, str>) {
+    let text = spelling(value);
+    (xxh3_64(text.as_bytes()), text)
+}
+
 /// The first of each set of equal values.
 fn distinct<'v>(values: impl Iterator<Item = &'v Value>) -> impl Iterator<Item = &'v Value> {
     let mut seen = BTreeSet::new();
-    values.filter(move |value| seen.insert(spelling(value)))
+    values.filter(move |value| seen.insert(hashed(value)))
 }
 
 /// The value that occurs most often. The latest one wins a tie.
@@ -173,7 +180,7 @@ fn most_frequent<'v>(values: &[&'v Value]) -> Option<&'v Value> {
     let mut counts = BTreeMap::<_, usize>::new();
     let (mut leader, mut highest) = (None, 0);
     for value in values {
-        let count = counts.entry(spelling(value)).or_default();
+        let count = counts.entry(hashed(value)).or_default();
         *count += 1;
         if *count >= highest {
             (leader, highest) = (Some(*value), *count);

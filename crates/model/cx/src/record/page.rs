@@ -1,14 +1,15 @@
-//! The stored form of entries. A page has each shape and each list of properties once, so a routine
-//! entry takes about 15 bytes. It has the id of its message only if that orders the events of one
-//! time.
+//! The stored form of entries. A page has each shape, each path and each list of properties once,
+//! so a routine entry takes about 15 bytes. It has the id of its message only if that orders the
+//! events of one time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_profile::{MessageId, Timestamp};
+use acquaint_profile::{MessageId, Timestamp, Value};
 use serde::{Deserialize, Serialize};
 
 use super::{Arrival, Entry};
+use crate::condition::Path;
 use crate::customer::{Event, Properties, Shape};
 
 /// The memory that the lengths in a damaged page can claim.
@@ -19,9 +20,13 @@ const DECODED_BYTES_MAX: usize = 256 << 20;
 pub struct PageError(pub String);
 
 #[derive(Serialize, Deserialize)]
-struct Page<Id> {
+struct Page<Id, Values> {
     shapes: Vec<Arc<Shape>>,
-    properties: Vec<Properties>,
+    paths: Vec<Arc<str>>,
+    /// The length of each list of properties.
+    lengths: Vec<usize>,
+    /// The properties of all lists, each with the index of its path.
+    properties: Vec<(usize, Values)>,
     rows: Vec<Row<Id>>,
 }
 
@@ -69,7 +74,11 @@ impl Entry {
                 (shapes.index(&event.shape), properties.index(&event.properties), id)
             }),
         }));
-        let page = Page { shapes: shapes.values, properties: properties.values, rows };
+        let (lists, mut paths) = (properties.values, Table::new());
+        let lengths = lists.iter().map(|list| list.len()).collect();
+        let all = lists.iter().flat_map(|list| list.iter());
+        let properties = all.map(|(path, values)| (paths.index(&path.0), values)).collect();
+        let page = Page { shapes: shapes.values, paths: paths.values, lengths, properties, rows };
         let written =
             bincode::serde::encode_into_std_write(page, bytes, bincode::config::standard());
         written.map(drop).map_err(|error| PageError(error.to_string()))
@@ -78,9 +87,10 @@ impl Entry {
     /// The entries of a page.
     pub fn read_page(bytes: &[u8]) -> Result<Vec<Self>, PageError> {
         let config = bincode::config::standard().with_limit::<DECODED_BYTES_MAX>();
-        let (Page::<MessageId> { shapes, properties, rows }, _) =
+        let (Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows }, _) =
             bincode::serde::decode_from_slice(bytes, config)
                 .map_err(|error| PageError(error.to_string()))?;
+        let properties = lists(&paths, &lengths, properties)?;
         let (mut entries, mut time) = (Vec::with_capacity(rows.len() + 1), Timestamp(0));
         for Row { step_ms, arrival, event } in rows {
             time.0 = time.0.saturating_add(step_ms);
@@ -94,4 +104,19 @@ impl Entry {
         }
         Ok(entries)
     }
+}
+
+/// The lists of properties of a page. They share their paths.
+fn lists(
+    paths: &[Arc<str>],
+    lengths: &[usize],
+    properties: Vec<(usize, Vec<Value>)>,
+) -> Result<Vec<Properties>, PageError> {
+    let total = lengths.iter().try_fold(0_usize, |sum, length| sum.checked_add(*length));
+    if total != Some(properties.len()) || properties.iter().any(|(path, _)| *path >= paths.len()) {
+        return Err(PageError("invalid properties".into()));
+    }
+    let mut rest =
+        properties.into_iter().map(|(at, values)| (Path(Arc::clone(&paths[at])), values));
+    Ok(lengths.iter().map(|length| rest.by_ref().take(*length).collect()).collect())
 }
