@@ -255,7 +255,9 @@ async fn an_expiry_ends_a_statement_on_all_surfaces() {
     assert_eq!(profile["preferences"][0]["value"], "vegan");
     assert_eq!(profile["consents"][0]["granted"], false);
     let export = surface.get("/v1/export").await.text;
-    let line: Value = serde_json::from_str(export.lines().next().unwrap()).unwrap();
+    let mut line: Value = serde_json::from_str(export.lines().next().unwrap()).unwrap();
+    // An export has no key, and so no link.
+    line["profile"]["link"] = json!("server");
     assert_eq!(line["profile"], profile);
 }
 

@@ -46,7 +46,7 @@ impl Copy {
         let mut messages: Vec<_> = interactions.map(|one| one["messageId"].as_str()).collect();
         messages.sort_unstable();
         profile["messages"] = json!(messages);
-        for of_the_request in ["withheld", "pending", "interactions"] {
+        for of_the_request in ["withheld", "pending", "interactions", "link"] {
             profile.as_object_mut().unwrap().remove(of_the_request);
         }
         self.0.insert(profile["id"].as_str().unwrap().to_owned(), profile);

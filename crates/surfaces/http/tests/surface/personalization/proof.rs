@@ -99,7 +99,7 @@ async fn a_link_is_as_strong_as_its_weakest_step() {
 async fn a_claimed_browser_gives_only_its_own_messages_on_every_route() {
     let surface = with_ada().await;
     surface
-        .batch(PUBLIC, &[prefers("b7"), login("b7", "ada", false), login("empty", "ada", false)])
+        .batch(PUBLIC, &[prefers("b7"), login("b7", "ada", false), login("b8", "ada", false)])
         .await;
     let open = preferences(&surface, READER, "b7").await;
     assert!(open.to_string().contains("secret"), "without the demand, answers stay: {open}");
@@ -114,7 +114,7 @@ async fn a_claimed_browser_gives_only_its_own_messages_on_every_route() {
     );
     let own_id = surface.strong(STOREFRONT, "anonymous_id:b7?fields=traits").await["id"].take();
     let as_of = format!("?as_of={}", ago(0));
-    for key in ["anonymous_id:b7", "anonymous_id:empty", own_id.as_str().unwrap()] {
+    for key in ["anonymous_id:b7", "anonymous_id:b8", own_id.as_str().unwrap()] {
         for path in [
             "?verbose=true&interactions=50",
             "?fields=story,segments,computed,measures,stage,accounts",
