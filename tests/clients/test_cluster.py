@@ -13,6 +13,7 @@ import urllib.request
 import uuid
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any
 
 from cache_process import CacheProcess, Json, until
@@ -59,6 +60,15 @@ def click(user: str) -> None:
 
 def clicks(body: Json) -> int:
     return int(body["computed"].get("clicks") or 0)
+
+
+def has_stopped(pid: int) -> bool:
+    """A signal stops the threads of a process only when each of them runs again."""
+    states = (task.read_text().rpartition(")")[2].split()[0] for task in Path(f"/proc/{pid}/task").glob("*/stat"))
+    try:
+        return all(state == "T" for state in states)
+    except OSError:
+        return False
 
 
 def setUpModule() -> None:
@@ -207,7 +217,8 @@ class Faults(Scenario):
         for pid in PIDS:
             os.kill(pid, signal.SIGSTOP)
         try:
-            unknown = self.cache.get("user_id:unknown")
+            until("the stop of all nodes", lambda: all(map(has_stopped, PIDS)))
+            unknown = self.cache.get("user_id:stranger")
             time.sleep(3)
             outlived = self.cache.get("user_id:ida")
         finally:
