@@ -8,16 +8,14 @@ The cost is the processor time of the node for a request. The time is the median
 
 import http.client
 import json
-import os
 import random
 import statistics
 import sys
 import time
-from contextlib import closing, suppress
-from pathlib import Path
+from contextlib import closing
 from urllib.parse import urlsplit
 
-from live_node import Json, call, caught_up, node, send_in_batches
+from live_node import Json, call, caught_up, node, send_in_batches, spent_ns, thread_times_ns
 from rows import figure, print_row
 
 VIEWS = {"did": "Product Viewed", "within": "90d"}
@@ -61,23 +59,6 @@ def send(api: str, profiles: int, turns: range) -> None:
     time.sleep(2)
 
 
-def node_threads() -> Path:
-    """The folder with the threads of the only child of this process."""
-    for status in Path("/proc").glob("[0-9]*/status"):
-        with suppress(OSError):
-            if f"\nPPid:\t{os.getpid()}\n" in status.read_text():
-                return status.with_name("task")
-    sys.exit("the node has ended")
-
-
-def thread_times_ns() -> dict[Path, int]:
-    times = {}
-    for file in node_threads().glob("*/schedstat"):
-        with suppress(OSError):
-            times[file] = int(file.read_text().split()[0])
-    return times
-
-
 def measure(api: str, users: range, path: str) -> tuple[float, float]:
     """The cost and the time of a request, in microseconds."""
     times, before, computed = [], thread_times_ns(), "computed" in path
@@ -90,8 +71,7 @@ def measure(api: str, users: range, path: str) -> tuple[float, float]:
             body = json.loads(text)
             if "error" in body or len(body.get("computed", [])) != computed * len(TRAITS):
                 sys.exit(f"unexpected response: {body}")
-    cost_ns = sum(spent - before.get(thread, 0) for thread, spent in thread_times_ns().items())
-    return cost_ns / len(users) / 1e3, statistics.median(times) * 1e6
+    return spent_ns(before) / len(users) / 1e3, statistics.median(times) * 1e6
 
 
 def compare(api: str, profiles: int, case: str) -> None:

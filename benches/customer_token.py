@@ -10,10 +10,9 @@ import sys
 import urllib.request
 from contextlib import ExitStack
 from io import BufferedReader
-from pathlib import Path
 from urllib.parse import urlsplit
 
-from live_node import OPENER, Json, message, node, processor_seconds
+from live_node import OPENER, Json, message, node, spent_ns, thread_times_ns
 from rows import figure, print_row
 
 CUSTOMERS, CONNECTIONS, LOOKUPS, ROUNDS = 1_000, 16, 96_000, 5
@@ -44,7 +43,7 @@ def skip_response(reader: BufferedReader) -> None:
     reader.read(length)
 
 
-def microseconds(api: str, data: Path, lookups: list[tuple[str, str]]) -> float:
+def microseconds(api: str, lookups: list[tuple[str, str]]) -> float:
     """The processor time of one of these lookups, each a key with its token."""
     head = "GET /v1/profiles/{} HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer {}\r\n\r\n"
     requests = [head.format(*lookup).encode() for lookup in lookups]
@@ -52,17 +51,17 @@ def microseconds(api: str, data: Path, lookups: list[tuple[str, str]]) -> float:
     with ExitStack() as stack:
         sockets = [stack.enter_context(socket.create_connection(address)) for _ in range(CONNECTIONS)]
         readers = [stack.enter_context(one.makefile("rb")) for one in sockets]
-        before = processor_seconds(data)
+        before = thread_times_ns()
         for first in range(0, LOOKUPS, CONNECTIONS):
             for number, one in enumerate(sockets, first):
                 one.sendall(requests[number % len(requests)])
             for reader in readers:
                 skip_response(reader)
-        return (processor_seconds(data) - before) / LOOKUPS * 1e6
+        return spent_ns(before) / LOOKUPS / 1e3
 
 
 def main(program: str) -> None:
-    with node(program, False, KEYS) as (api, data):
+    with node(program, False, KEYS) as (api, _):
         for first in range(0, 5 * CUSTOMERS, 500):
             batch = [message(number % CUSTOMERS, number) for number in range(first, first + 500)]
             send(f"{api}/batch", {"batch": batch})
@@ -73,7 +72,7 @@ def main(program: str) -> None:
             "its parent": [(key, PARENT) for key in keys],
         }
         # The first round fills the cache.
-        rounds = [[microseconds(api, data, one) for one in kinds.values()] for _ in range(ROUNDS + 1)][1:]
+        rounds = [[microseconds(api, one) for one in kinds.values()] for _ in range(ROUNDS + 1)][1:]
     figures = (figure(name, *times) for name, times in zip(kinds, zip(*rounds)))
     print_row("lookup", "processor time of a cached lookup with a token for one customer", "µs", *figures)
 

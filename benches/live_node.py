@@ -23,7 +23,6 @@ from rows import Details, figure, print_row
 BATCH, CATEGORIES, LOOKUPS_PER_SECOND = 500, 100, 500
 QUIET_SECONDS, WAIT_SECONDS = 10, 3600
 LOOKUPS_P99 = "lookups p99, ms"
-PID_FILE = "pid"
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 Json = dict[str, Any]
 
@@ -48,7 +47,6 @@ def node(program: str, enabled: bool, sections: str = "") -> Iterator[tuple[str,
         )
         quiet = subprocess.DEVNULL
         process = subprocess.Popen([program, "serve", "--config", config], stdout=quiet, stderr=quiet)
-        Path(folder, PID_FILE).write_text(str(process.pid))
         try:
             while process.poll() is None:
                 try:
@@ -62,11 +60,26 @@ def node(program: str, enabled: bool, sections: str = "") -> Iterator[tuple[str,
             process.wait()
 
 
-def processor_seconds(data: Path) -> float:
-    """The processor time of the node with this data directory. Its metric has only whole seconds."""
-    pid = data.with_name(PID_FILE).read_text()
-    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+def node_threads() -> Path:
+    """The folder with the threads of the only child of this process."""
+    for status in Path("/proc").glob("[0-9]*/status"):
+        with suppress(OSError):
+            if f"\nPPid:\t{os.getpid()}\n" in status.read_text():
+                return status.with_name("task")
+    sys.exit("the node has ended")
+
+
+def thread_times_ns() -> dict[Path, int]:
+    times = {}
+    for file in node_threads().glob("*/schedstat"):
+        with suppress(OSError):
+            times[file] = int(file.read_text().split()[0])
+    return times
+
+
+def spent_ns(before: dict[Path, int]) -> int:
+    """The processor time of the node since its threads had these times."""
+    return sum(spent - before.get(thread, 0) for thread, spent in thread_times_ns().items())
 
 
 def run(program: str, api: str, line: str, text: str = "") -> None:
