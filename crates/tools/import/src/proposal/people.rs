@@ -9,6 +9,7 @@ use super::question::{Question, map};
 use super::sample::Column;
 use crate::mapping::{Kind, Target, WORDS, boolean, is_code};
 use crate::tables::is_address;
+use crate::values::cells::whole;
 use crate::values::phones::{Country, is_national};
 use crate::warnings::excerpt;
 
@@ -69,7 +70,7 @@ impl<'a> Planner<'a> {
     /// Whether a column has few values, which are words or digits, or which customers share.
     fn has_tiers(&self, column: &Column) -> bool {
         let words = column.values().filter(|value| !value.contains(char::is_numeric)).count();
-        let is_digit = |value: &str| value.strip_suffix(".0").unwrap_or(value).len() == 1;
+        let is_digit = |value: &str| whole(value).len() == 1;
         let mut owners = ["userId", "traits.email"].into_iter().filter_map(|one| self.column(one));
         let different = column.distinct().len();
         different <= TIERS_MAX

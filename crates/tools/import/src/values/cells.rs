@@ -50,6 +50,11 @@ pub(crate) fn unguarded(text: &str) -> &str {
     formula.or_else(|| text.strip_prefix('\'').filter(is_guarded)).unwrap_or(text)
 }
 
+/// A text without the `.0` that a program has added to a whole number.
+pub(crate) fn whole(text: &str) -> &str {
+    text.strip_suffix(".0").unwrap_or(text)
+}
+
 /// The seconds of a duration such as `26:05:00`.
 pub(crate) fn clock_seconds(text: &str) -> Option<i64> {
     let parts = text.split(':').map(|part| part.parse::<u32>().ok().map(i64::from));

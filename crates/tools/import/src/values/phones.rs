@@ -2,7 +2,7 @@
 
 use acquaint_profile::{Identifier, NamespaceSpec, Region};
 
-use super::cells::NAMESPACES;
+use super::cells::{NAMESPACES, whole};
 
 /// The country of a phone number.
 pub(crate) enum Country {
@@ -14,7 +14,7 @@ pub(crate) enum Country {
 impl Country {
     /// Reads `+44`, `0044`, `44`, `44.0` or `GB`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let text = text.strip_suffix(".0").unwrap_or(text);
+        let text = whole(text);
         let code = text.strip_prefix('+').or(text.strip_prefix("00")).unwrap_or(text);
         if matches!(code.as_bytes(), [b'1'..=b'9', rest @ ..]
             if rest.len() < 3 && rest.iter().all(u8::is_ascii_digit))

@@ -8,6 +8,7 @@ mod unread;
 
 use super::sample::Column;
 use crate::mapping::{WORDS, boolean, is_code};
+use crate::values::cells::whole;
 use crate::values::numbers::currency;
 
 const ID_BYTES_MAX: usize = 64;
@@ -52,10 +53,6 @@ impl Column {
         self.kind() == ":bool"
             || self.distinct().len() > 1 && self.values().all(|value| boolean(value).is_some())
     }
-}
-
-fn whole(value: &str) -> &str {
-    value.strip_suffix(".0").unwrap_or(value)
 }
 
 fn is_id(value: &str) -> bool {

@@ -43,7 +43,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// What a column looks like, and how it gets that meaning.
+    /// The warning for a column that resembles an identifier or an amount, with the remedy.
     fn likeness(&self, column: &Column) -> Option<&'static str> {
         let (name, patterns) = (&column.name, &WORDS.patterns);
         // A bare `id` and the id of an account have warnings of their own.
