@@ -1,4 +1,4 @@
-//! How far a response can be relied on: its time, and the link of its key.
+//! The members of a response that give the end of its validity and the link of its key.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};

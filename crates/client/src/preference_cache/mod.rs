@@ -46,7 +46,7 @@ pub struct CacheOptions {
     pub query: PreferencesQuery,
     /// The most keys in the cache; by default 10,000.
     pub max_entries: usize,
-    /// The age from which a change is in every answer; by default 5 seconds. Less than 3 counts as 3.
+    /// The age from which a change is in every answer; by default 5 seconds, and at least 3.
     pub max_staleness: Duration,
     /// The longest wait for the store; by default 200 milliseconds.
     pub deadline: Duration,
@@ -72,7 +72,7 @@ impl Default for CacheOptions {
 pub struct CachedPreferences {
     /// The preferences. Those of a first visit are empty.
     pub preferences: Arc<AssuredPreferences>,
-    /// Where they come from.
+    /// The origin of the preferences.
     pub source: CacheSource,
     /// The reason for the default. None if the store has only been too slow.
     pub error: Option<ClientError>,

@@ -204,7 +204,7 @@ impl LookupOptions {
         })
     }
 
-    /// The options of preferences. `computed` is `true`, `false`, or names with commas between them.
+    /// The options of preferences. `computed` is `true`, `false`, or names separated by commas.
     pub fn of_preferences(segments: bool, computed: Option<&str>) -> Self {
         let (computed, names) = match computed {
             None | Some("false") => (ComputedFields::None, None),
