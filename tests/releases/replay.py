@@ -126,7 +126,7 @@ def fired_by_upgrade(node: Node, sample: Path) -> list[str]:
 
 
 def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:
-    """The steps of docs/operating/upgrade-first.md for an export of the first release."""
+    """The steps of docs/operating/upgrade-older.md for an export of the first release."""
     config = node.folder / "acquaint.toml"
     text = config.read_text().replace('"export"', '"export", "restore"')
     config.write_text(text.replace("region =", "login_addresses = false\nregion ="))
