@@ -110,6 +110,13 @@ fix: tools ## Format the code, apply the corrections of clippy
 docs: tools #- Build the documentation of every crate; a warning is an error
 	RUSTDOCFLAGS="-D warnings" $(CARGO) doc $(DEVELOP) --workspace --no-deps
 
+# SITE=another directory.
+SITE ?= target/site
+
+.PHONY: site
+site: ## Build the manual as a site with search into target/site (installs mdBook)
+	@mdbook="$$(sh deploy/site/mdbook.sh)" && python3 -B deploy/site/build.py "$$mdbook" "$(SITE)"
+
 ##@ Gates
 
 .PHONY: test

@@ -4,7 +4,7 @@
 - A crate uses no crate of a higher group.
 - A crate has at most one integration program, which includes all its test files. No test is unused.
 - A source file opens with a module comment and has a bounded length.
-- Every relative link has a target.
+- Every relative link has a target, and the manual passes the checks of manual.py.
 """
 
 import json
@@ -15,6 +15,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import manual
 from style import ROOT, TEST_MODULE, TOKENS, blank, end_of_block, files
 
 FILE_LINES_MAX = 500
@@ -132,6 +133,9 @@ def main() -> None:
         *unit_tests(crates),
         *source_files(sources),
         *links(pages),
+        *manual.sections(pages),
+        *manual.indexes(pages),
+        *manual.reading_paths(pages),
     ]
     if problems:
         sys.exit("\n".join(problems))

@@ -4,6 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import manual
 import structure
 
 
@@ -35,3 +36,24 @@ class Checks(unittest.TestCase):
     def test_a_link_is_relative_to_its_page(self):
         [found] = structure.links({"docs/errors/a.md": "[a](../../LICENSE#x) [b](../LICENSE)"})
         self.assertIn("to ../LICENSE", found)
+
+    def test_a_link_to_a_section_needs_its_heading(self):
+        links = "[a](b.md#from-020) [b](b.md#from-020-1) [c](b.md#comment) [d](#own)\n# Own\n"
+        headings = "## From `0.2.0`\n## From 0.2.0\n```sh\n# comment\n```\n"
+        [found] = manual.sections({"docs/a.md": links, "docs/b.md": headings})
+        self.assertIn("b.md#comment", found)
+
+    def test_a_page_is_in_the_sidebar_and_in_its_index(self):
+        pages = {manual.SIDEBAR: "[e](errors/README.md)", "docs/errors/README.md": ""}
+        found = manual.indexes(pages | {"docs/errors/a.md": "", "LICENSE.md": ""})
+        self.assertEqual([line.split()[-1] for line in found], list(pages))
+
+    def test_a_long_reading_path_is_found(self):
+        paths = "\n### Short\n1. [a](a.md)\n\n[b](b.md)\n### Long\n1. [a](a.md)\n2. B,\n   [b](b.md)"
+        pages = {manual.FRONT_PAGE: paths, "docs/a.md": "word " * 5000, "docs/b.md": "word"}
+        [found] = manual.reading_paths(pages)
+        self.assertIn("'Long': 5001 words", found)
+
+    def test_a_front_page_without_reading_paths_is_found(self):
+        [found] = manual.reading_paths({manual.FRONT_PAGE: "# The manual"})
+        self.assertIn("cannot find", found)
