@@ -169,6 +169,18 @@ class Image(unittest.TestCase):
                     self.assertTrue(any(file.is_relative_to(ROOT / part) for part in context), file)
 
 
+class Workflows(unittest.TestCase):
+    def test_workflows_pass_actionlint(self):
+        run("actionlint", *ROOT.glob(".github/workflows/*.yml"), cwd=ROOT)
+
+    def test_the_release_workflow_has_the_compiler_of_the_image(self):
+        workflow = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())
+        job = workflow["jobs"]["archives"]
+        base = re.search(r"^ARG BASE=(.*)", (DEPLOY / "container/Containerfile").read_text(), re.M)
+        self.assertEqual(job["container"], base[1])
+        self.assertIn(f":{job['env']['RUSTUP_TOOLCHAIN']}-", base[1])
+
+
 class Unit(unittest.TestCase):
     def test_it_is_valid_and_hardened(self):
         unit = temporary(self) / UNIT.name
