@@ -91,11 +91,8 @@ for node in 2 3; do
     cluster join --url "$(url "$node")" --member "$(url 1)" || fail "node $node cannot join"
 done
 
-sample="../shared/data/omnichannel-1k/events.ndjson.gz"
-if [ ! -f "$sample" ]; then
-    sample="$work/sample.ndjson"
-    "$binary" generate --customers 2000 --out "$sample" >/dev/null 2>&1
-fi
+sample="$work/sample.ndjson"
+"$binary" generate --customers 2000 --out "$sample" >/dev/null 2>&1
 group=identity-0
 cluster transfer-leader "$group" 1 --url "$(url 2)" || fail "cannot transfer $group to node 1"
 say "loading $(basename "$sample") through node 2; node 1 leads $group"
