@@ -33,7 +33,7 @@ use acquaint_transport::TcpTransport;
 use acquaint_usage::Usage;
 use acquaint_webhooks::Webhooks;
 use parking_lot::Mutex;
-use prometheus::IntGauge;
+use prometheus::{IntGauge, IntGaugeVec, Opts};
 
 use crate::connectors::Connectors;
 use crate::customer_tokens::TokenKeys;
@@ -78,6 +78,8 @@ pub struct Node {
     pub(crate) reloads: Mutex<Reloads>,
     /// 1 if the last reload found an invalid configuration, else 0.
     pub(crate) reload_failed: IntGauge,
+    /// 1 for each member that has a name. The command line reads the names from it.
+    pub(crate) member_info: IntGaugeVec,
     /// The room for groups under a layout.
     pub(crate) capacity_bytes: u64,
     /// The authorization server, if there is one.
@@ -119,6 +121,11 @@ impl Node {
             "acquaint_config_reload_failed",
             "1 if the last reload found an invalid configuration, else 0.",
         )?;
+        let member_info = Opts::new(
+            "acquaint_member_info",
+            "Always 1; the name is that in the certificate of a member of the cluster.",
+        );
+        let member_info = IntGaugeVec::new(member_info, &["node", "name"])?;
         Ok(Self {
             annotations: Arc::new(Annotations::new(&local, &audit, &query, &ingest)?),
             duplicates: Arc::new(Duplicates::new(&local, &usage, &query, &search)?),
@@ -126,6 +133,7 @@ impl Node {
             lifecycle: Arc::new(lifecycle),
             connectors: Connectors::new(&local.config(), local.counters().registry())?,
             reload_failed: registered(local.counters().registry(), reload_failed)?,
+            member_info: registered(local.counters().registry(), member_info)?,
             local,
             audit,
             usage,

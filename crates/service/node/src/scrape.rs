@@ -8,8 +8,10 @@ use std::time::Duration;
 
 use acquaint_api::cluster::{NodeRole, WorkerState};
 use acquaint_error::Error;
-use acquaint_replica::{Metrics, identity_steps, signed};
+use acquaint_replica::members::members;
+use acquaint_replica::{Metrics, identity_steps, proof_of, signed};
 use acquaint_storage::GroupId;
+use acquaint_storage::row::PeerProofRow;
 
 use crate::Node;
 
@@ -88,7 +90,25 @@ impl Node {
         Ok(())
     }
 
+    fn read_member_names(&self) -> Result<(), Error> {
+        let (view, mut named) = (self.local.store().view(), Vec::new());
+        for (node, _) in members(&view)? {
+            // The name is empty for a node that has connected without TLS.
+            if let Some(PeerProofRow::Certificate(name)) = proof_of(node, &view)?
+                && !name.is_empty()
+            {
+                named.push([node.to_string(), name]);
+            }
+        }
+        self.member_info.reset();
+        for labels in named {
+            self.member_info.with_label_values(&labels).set(1);
+        }
+        Ok(())
+    }
+
     fn read_store_gauges(&self) -> Result<(), Error> {
+        self.read_member_names()?;
         let (metrics, replica, store) =
             (self.local.counters(), self.local.replica(), self.local.store());
         metrics.store.read(&store.statistics()?);
