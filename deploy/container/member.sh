@@ -33,7 +33,7 @@ log() {
 # read_status URL: sets `status`, the node's `id`, and its own `entry` in the list of nodes. It
 # fails without a response. The exit code of the command is of no use: it is 1 for a new node, too.
 read_status() {
-    response="$(timeout 5 acquaint cluster status --json --url "$1" 2>&1)"
+    response="$(timeout 5 acquaint cluster status --no-wait --json --url "$1" 2>&1)"
     status="$(printf '%s' "$response" | sed -z 's/[[:space:]]//g')"
     id="$(printf '%s' "$status" | sed -n 's/^[^[]*"node":\([0-9]*\).*/\1/p')"
     entry="$(printf '%s' "$status" |

@@ -95,6 +95,9 @@ impl Exit {
         if error.downcast_ref::<InvalidArguments>().is_some() || invalid_setting || unknown_class {
             return Self::Usage;
         }
+        if error.downcast_ref::<UnknownNode>().is_some() {
+            return Self::NotFound;
+        }
         let code = error.downcast_ref::<ClientError>().and_then(ClientError::code);
         match code {
             Some(
@@ -120,6 +123,11 @@ impl From<Exit> for ExitCode {
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub(crate) struct InvalidArguments(pub(crate) String);
+
+/// A name that no node of the cluster has.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct UnknownNode(pub(crate) String);
 
 /// A failure before the store of a node was opened.
 #[derive(Debug, thiserror::Error)]

@@ -21,7 +21,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::config_source::ConfigSource;
 use crate::exit::{Exit, InvalidArguments, StartError};
-use crate::{supervisor, terminal};
+use crate::{connect, supervisor, terminal};
 
 /// The connections that the system holds until the node accepts them. A burst fills the 128 of the
 /// standard library, and further clients then wait for a second.
@@ -165,11 +165,14 @@ async fn recover_keys(node: Arc<Node>) {
 async fn start(config: &Config, server: &Server, url: &str) -> anyhow::Result<Arc<Node>> {
     if let Some(unformed) = UnjoinedNode::open(config)? {
         let program = terminal::program();
-        let scheme = url.split(':').next().unwrap_or("http");
+        let scheme = connect::scheme(url);
+        // No certificate names an address such as 0.0.0.0.
+        let is_any = config.listen.ip().is_unspecified();
+        let own = if is_any { config.cluster.http_address.as_str() } else { url };
         terminal::print(&format!(
             "waiting on {url}: this node belongs to no cluster yet\n\
-             create a cluster:  {program} cluster init --url {url}\n\
-             join a cluster:    {program} cluster join --url {url} --member {scheme}://<member>\n"
+             create a cluster:  {program} cluster init --url {own}\n\
+             join a cluster:    {program} cluster join --url {own} --member {scheme}://<member>\n"
         ))?;
         supervisor::notify("READY=1\nSTATUS=waiting for a cluster");
         server.form(unformed, config).await?;

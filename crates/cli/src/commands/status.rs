@@ -9,7 +9,7 @@ use acquaint_client::Client;
 use clap::Args;
 use indicatif::HumanBytes;
 
-use crate::connect::Connection;
+use crate::connect::{Connection, advice};
 use crate::exit::Exit;
 use crate::terminal::{self, ago, counted, grouped, printable};
 
@@ -47,7 +47,10 @@ async fn screen(client: &Client, last: &mut Option<Scrape>) -> (Exit, String) {
     let (health, metrics) = tokio::join!(client.ready(), client.metrics());
     let (exit, state, mut problems) = match health {
         Ok(health) => (Exit::Success, format!("node {} is ready", health.node_id), health.problems),
-        Err(error) => (Exit::Failure, "not ready".to_owned(), vec![error.to_string()]),
+        Err(error) => {
+            let problems = [error.to_string()].into_iter().chain(advice(&error.into()));
+            (Exit::Failure, "not ready".to_owned(), problems.collect())
+        }
     };
     if let (Exit::Success, Err(error)) = (exit, &metrics) {
         problems.push(format!("cannot read the metrics: {error}"));
@@ -168,7 +171,7 @@ impl Scrape {
 }
 
 /// The value of a label in `{name="value",…}`.
-fn label<'a>(labels: &'a str, name: &str) -> &'a str {
+pub(super) fn label<'a>(labels: &'a str, name: &str) -> &'a str {
     let rest = labels.split_once(&format!("{name}=\"")).map_or("?", |(_, rest)| rest);
     rest.split('"').next().unwrap_or(rest)
 }

@@ -2,11 +2,12 @@
 
 use std::path::PathBuf;
 
-use acquaint_api::{ErrorCode, Successors};
+use acquaint_api::{ErrorCode, ServiceError, Successors};
 use acquaint_client::{Client, ClientCertificates, ClientError};
 use clap::Args;
 
-use crate::terminal::{program, quoted};
+use super::Fault;
+use crate::terminal::quoted;
 
 /// The default address: a node on this machine.
 pub(crate) const DEFAULT_URL: &str = "http://127.0.0.1:8080";
@@ -135,14 +136,22 @@ pub(crate) fn url_flag(address: &str) -> String {
     }
 }
 
+/// The scheme of an address, for hints at other nodes of its cluster.
+pub(crate) fn scheme(address: &str) -> &str {
+    address.split_once("://").map_or("http", |(scheme, _)| scheme)
+}
+
 /// Advice on an error, where its message has none.
 pub(crate) fn advice(error: &anyhow::Error) -> Option<String> {
+    // A context, for example, reports the errors of its client as those of the service.
+    if let Some(ServiceError::NoResponse { source, .. }) = error.downcast_ref() {
+        return Some(Fault::of(source.downcast_ref()?).advice());
+    }
     let error = error.downcast_ref::<ClientError>()?;
     match (error, error.code()) {
-        (ClientError::Connection { .. }, _) => Some(format!(
-            "check that a node is running (`{} serve` starts one) and that --url or ACQUAINT_URL is its address",
-            program()
-        )),
+        (ClientError::Connection { source, .. } | ClientError::Setup(source), _) => {
+            Some(Fault::of(source).advice())
+        }
         (_, Some(ErrorCode::Unauthorized | ErrorCode::Forbidden)) => Some(
             "set ACQUAINT_TOKEN (reads, facts, exports, cluster changes) or ACQUAINT_WRITE_KEY (imports) to a configured credential with the necessary scope".into(),
         ),

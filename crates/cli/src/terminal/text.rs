@@ -68,7 +68,13 @@ pub(crate) fn wrapped(text: &str, indent: &str) -> String {
 /// An error with its causes. Causes that a message contains already are left out.
 pub(crate) fn error_chain(error: &anyhow::Error) -> String {
     let mut text = error.to_string();
-    for cause in error.chain().skip(1).map(ToString::to_string) {
+    let first_cause = error.root_cause().to_string();
+    for cause in error.chain().skip(1) {
+        // The layers of the HTTP library add nothing to a message that has their first cause.
+        if cause.is::<reqwest::Error>() && text.contains(&first_cause) {
+            break;
+        }
+        let cause = cause.to_string();
         if !text.contains(&cause) {
             text.push_str(": ");
             text.push_str(&cause);

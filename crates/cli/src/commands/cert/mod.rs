@@ -19,10 +19,12 @@ use self::files::Directory;
 use crate::exit::Exit;
 use crate::terminal;
 
+/// The name of a cluster that is given none.
+pub(super) const CLUSTER: &str = "acquaint";
 /// The validity of an authority: ten years.
-const CA_DAYS: u32 = 3_650;
+pub(super) const CA_DAYS: u32 = 3_650;
 /// The validity of a certificate: a year.
-const DAYS: u32 = 365;
+pub(super) const DAYS: u32 = 365;
 
 /// The arguments of `cert`.
 #[derive(Debug, Args)]
@@ -56,7 +58,7 @@ struct Location {
 #[derive(Debug, Args)]
 struct CreateCa {
     /// Name of the cluster, a part of every certificate: lower-case letters, digits, `-` and `.`
-    #[arg(long, default_value = "acquaint", value_name = "NAME")]
+    #[arg(long, default_value = CLUSTER, value_name = "NAME")]
     cluster: String,
     /// Number of days for which the authority is valid
     #[arg(long, default_value_t = CA_DAYS, value_name = "DAYS")]

@@ -1,59 +1,60 @@
-//! `acquaint cluster init`: a cluster of one node.
+//! `acquaint cluster init`: a new cluster, of one node or with further ones.
 
-use std::time::{Duration, Instant};
-
-use acquaint_api::cluster::ClusterBody;
-use acquaint_client::Client;
 use anyhow::bail;
 use clap::Args;
 
-use crate::connect::Connection;
+use super::join::Joining;
+use super::names::Names;
+use super::start::{until_open, until_ready};
+use crate::connect::{Connection, scheme};
 use crate::exit::Exit;
 use crate::terminal;
 
-/// The time limit for a node to become ready.
-const READY_WITHIN: Duration = Duration::from_secs(120);
-/// The interval between two status requests.
-pub(super) const POLL: Duration = Duration::from_millis(500);
-
 #[derive(Debug, Args)]
 pub(super) struct Init {
+    /// Addresses of further nodes, which then join; with them, the command can be repeated
+    #[arg(long = "join", value_name = "URL", num_args = 1..)]
+    others: Vec<String>,
     #[command(flatten)]
     connection: Connection,
 }
 
 pub(super) async fn init(arguments: Init) -> anyhow::Result<Exit> {
     let client = arguments.connection.client()?;
-    client.form_cluster().await?;
-    let formed = until_ready(&client).await?;
-    let cluster = formed.cluster.as_deref().unwrap_or("?");
-    let node = formed.node.unwrap_or_default();
-    terminal::print(&format!(
-        "cluster {cluster} is formed; node {node} serves at {address}\n\
-         next: start the other nodes and add each of them with\n  \
-         {program} cluster join --url http://<new-node> --member {address}\n",
-        program = terminal::program(),
-        address = client.address(),
-    ))?;
-    Ok(Exit::Success)
-}
-
-/// Waits until the node belongs to a cluster and is ready.
-pub(super) async fn until_ready(client: &Client) -> anyhow::Result<ClusterBody> {
-    let started = Instant::now();
-    loop {
-        let seen = client.cluster().await;
-        match seen {
-            Ok(body) if body.formed && body.ready => return Ok(body),
-            Err(error) if !error.is_retryable() => return Err(error.into()),
-            _ if started.elapsed() < READY_WITHIN => tokio::time::sleep(POLL).await,
-            Ok(body) => bail!(
-                "the node at {} was not ready after {} s: {}; its log has details",
+    let first = until_open(&client).await?;
+    let mut others = Vec::new();
+    for url in &arguments.others {
+        let other = arguments.connection.client_of(url)?;
+        // A first node that has lost its disk must not begin a second cluster beside the old one.
+        if until_open(&other).await?.formed && !first.formed {
+            bail!(
+                "cannot create a cluster: the node at {} already belongs to one; add the node at {} \
+                 to it with `{} cluster join`",
+                other.address(),
                 client.address(),
-                READY_WITHIN.as_secs(),
-                terminal::printable(&body.problems.join("; "))
-            ),
-            Err(error) => return Err(error.into()),
+                terminal::program()
+            );
         }
+        others.push(other);
     }
+    // An interrupted command with --join continues. Without it, the node refuses a repetition.
+    if !first.formed || others.is_empty() {
+        client.form_cluster().await?;
+    }
+    let formed = until_ready(&client).await?;
+    let (cluster, address) = (formed.cluster.as_deref().unwrap_or("?"), client.address());
+    let node = Names::read(&client).await.unwrap_or_default().node(formed.node.unwrap_or_default());
+    terminal::print(&format!("cluster {cluster} is formed; {node} serves at {address}\n"))?;
+    if others.is_empty() {
+        terminal::print(&format!(
+            "next: start the other nodes and add each of them with\n  \
+             {} cluster join --url {}://<new-node> --member {address}\n",
+            terminal::program(),
+            scheme(address)
+        ))?;
+    }
+    for new in others {
+        Joining { new, member: client.clone() }.join(false).await?;
+    }
+    Ok(Exit::Success)
 }

@@ -22,8 +22,9 @@ use acquaint_client::{Client, ClientError};
 use anyhow::{Context, bail};
 use clap::Args;
 
-use super::init::{POLL, until_ready};
 use super::layout::{command_line, follow_node};
+use super::names::Names;
+use super::start::{POLL, until_caught_up, until_open, until_ready};
 use crate::connect::Connection;
 use crate::exit::Exit;
 use crate::terminal::{self, grouped};
@@ -57,33 +58,39 @@ pub(super) async fn join(arguments: Join) -> anyhow::Result<Exit> {
         new: arguments.connection.client()?,
         member: arguments.connection.client_of(&arguments.member)?,
     };
-    let new = joining.new.cluster().await.context("cannot read the status of the new node")?;
-    let reads = arguments.read_replica || arguments.learner || new.read_replica;
-    let number = joining.number(new).await?;
-    let role = if joining.member.cluster().await?.layout.is_some() {
-        joining.enter_layout(number, reads).await?
-    } else {
-        joining.add(number).await?;
-        joining.catch_up(number, reads).await?;
-        until_ready(&joining.new).await?;
-        let votes = !reads || joining.seen(number).await?.role == NodeRole::Voter;
-        if votes { "votes in every group" } else { READS }.to_owned()
-    };
-    terminal::print(&format!("node {number} at {} {role}\n", joining.new.address()))?;
+    joining.join(arguments.read_replica || arguments.learner).await?;
     Ok(Exit::Success)
 }
 
 /// The two nodes of a join.
-struct Joining {
-    new: Client,
-    member: Client,
+pub(super) struct Joining {
+    pub(super) new: Client,
+    pub(super) member: Client,
 }
 
 impl Joining {
+    /// Takes the new node through all steps, and prints its role.
+    pub(super) async fn join(&self, as_read_replica: bool) -> anyhow::Result<()> {
+        let new = until_open(&self.new).await.context("cannot read the status of the new node")?;
+        let reads = as_read_replica || new.read_replica;
+        let number = self.number(new).await?;
+        let role = if self.member.cluster().await?.layout.is_some() {
+            self.enter_layout(number, reads).await?
+        } else {
+            self.add(number).await?;
+            self.catch_up(number, reads).await?;
+            until_ready(&self.new).await?;
+            let votes = !reads || self.seen(number).await?.role == NodeRole::Voter;
+            if votes { "votes in every group" } else { READS }.to_owned()
+        };
+        let node = Names::read(&self.member).await.unwrap_or_default().node(number);
+        Ok(terminal::print(&format!("{node} at {} {role}\n", self.new.address()))?)
+    }
+
     /// The id of the new node. Admits the node if it has none.
     async fn number(&self, new: ClusterBody) -> anyhow::Result<u64> {
         let cluster =
-            self.member.cluster().await.context("cannot read the status of the member")?;
+            until_caught_up(&self.member).await.context("cannot read the status of the member")?;
         if !cluster.formed {
             bail!(
                 "the node at {} belongs to no cluster: `{} cluster init --url {0}` creates one",

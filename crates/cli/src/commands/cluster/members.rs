@@ -8,9 +8,10 @@ use acquaint_client::Client;
 use anyhow::bail;
 use clap::Args;
 
-use super::init::POLL;
 use super::layout::{command_line, follow_node};
 use super::layout_text::warnings_text;
+use super::names::Node;
+use super::start::POLL;
 use crate::connect::{Connection, url_flag};
 use crate::exit::Exit;
 use crate::terminal::{self, counted};
@@ -20,8 +21,8 @@ const DRAINED_WITHIN: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Args)]
 pub(super) struct OfNode {
-    /// Node id, as `acquaint cluster status` prints it
-    node: u64,
+    /// Name or id of the node, as `acquaint cluster status` prints them
+    node: String,
     #[command(flatten)]
     connection: Connection,
 }
@@ -30,16 +31,16 @@ pub(super) struct OfNode {
 pub(super) struct TransferLeader {
     /// Name of the group, for example registry, identity-0 or anchors-3
     group: String,
-    /// Id of the new leader
-    node: u64,
+    /// Name or id of the new leader
+    node: String,
     #[command(flatten)]
     connection: Connection,
 }
 
 #[derive(Debug, Args)]
 pub(super) struct Drain {
-    /// Node id, as `acquaint cluster status` prints it
-    node: u64,
+    /// Name or id of the node, as `acquaint cluster status` prints them
+    node: String,
     /// End the draining: the node may lead again
     #[arg(long)]
     off: bool,
@@ -48,43 +49,44 @@ pub(super) struct Drain {
 }
 
 pub(super) async fn add_learner(arguments: OfNode) -> anyhow::Result<Exit> {
-    let node = arguments.node;
     let client = arguments.connection.client()?;
-    client.add_learner(node).await?;
+    let node = Node::find(&client, &arguments.node).await?;
+    client.add_learner(node.id).await?;
     let (program, url) = (terminal::program(), url_flag(client.address()));
     terminal::print(&format!(
-        "node {node} is a learner\n\
+        "{node} is a learner\n\
          next: when `{program} cluster status{url}` shows that it has caught up, make it a voter with\n  \
-         {program} cluster promote {node}{url}\n"
+         {program} cluster promote {}{url}\n",
+        arguments.node
     ))?;
     Ok(Exit::Success)
 }
 
 pub(super) async fn promote(arguments: OfNode) -> anyhow::Result<Exit> {
-    let node = arguments.node;
     let client = arguments.connection.client()?;
-    client.promote_node(node).await?;
+    let node = Node::find(&client, &arguments.node).await?;
+    client.promote_node(node.id).await?;
     let mut groups = "every group";
     if has_layout(&client).await {
-        follow_node(&client, node).await?;
+        follow_node(&client, node.id).await?;
         groups = "its share of the groups";
     }
-    terminal::print(&format!("node {node} votes in {groups}\n"))?;
+    terminal::print(&format!("{node} votes in {groups}\n"))?;
     Ok(Exit::Success)
 }
 
 pub(super) async fn remove(arguments: OfNode) -> anyhow::Result<Exit> {
-    let node = arguments.node;
     let client = arguments.connection.client()?;
-    let mut removed = client.remove_node(node).await;
+    let node = Node::find(&client, &arguments.node).await?;
+    let mut removed = client.remove_node(node.id).await;
     let is_refused =
         matches!(&removed, Err(error) if error.code() == Some(ErrorCode::ClusterConflict));
     if is_refused && has_layout(&client).await {
         // If the layout no longer has the node, only its moves are in the way.
         let groups = client.layout().await?.current.groups;
-        if groups.iter().all(|group| !group.voters.contains(&node)) {
-            follow_node(&client, node).await?;
-            removed = client.remove_node(node).await;
+        if groups.iter().all(|group| !group.voters.contains(&node.id)) {
+            follow_node(&client, node.id).await?;
+            removed = client.remove_node(node.id).await;
         }
     }
     removed?;
@@ -94,7 +96,7 @@ pub(super) async fn remove(arguments: OfNode) -> anyhow::Result<Exit> {
         eprint!("{}", warnings_text(layouts.current.warnings.iter()));
     }
     terminal::print(&format!(
-        "node {node} is removed, and its id is not reused\n\
+        "{node} is removed, and its id is not reused\n\
          next: stop its process. To use the machine again, start it with an empty data directory and join it as a new node\n"
     ))?;
     Ok(Exit::Success)
@@ -105,38 +107,39 @@ async fn has_layout(client: &Client) -> bool {
 }
 
 pub(super) async fn transfer_leader(arguments: TransferLeader) -> anyhow::Result<Exit> {
-    let (group, node) = (&arguments.group, arguments.node);
-    let client = arguments.connection.client()?;
-    client.transfer_leader(group, node).await?;
-    terminal::print(&format!("node {node} leads {group}\n"))?;
+    let (client, group) = (arguments.connection.client()?, &arguments.group);
+    let node = Node::find(&client, &arguments.node).await?;
+    client.transfer_leader(group, node.id).await?;
+    terminal::print(&format!("{node} leads {group}\n"))?;
     Ok(Exit::Success)
 }
 
 pub(super) async fn drain(arguments: Drain) -> anyhow::Result<Exit> {
-    let node = arguments.node;
     let client = arguments.connection.client()?;
-    client.drain_node(node, !arguments.off).await?;
+    let node = Node::find(&client, &arguments.node).await?;
+    client.drain_node(node.id, !arguments.off).await?;
     if arguments.off {
-        terminal::print(&format!("node {node} may lead again\n"))?;
+        terminal::print(&format!("{node} may lead again\n"))?;
         return Ok(Exit::Success);
     }
     let (cluster, plan) = (client.cluster().await?, command_line(&client, "plan"));
     let may_lead = |id: &u64| cluster.nodes.iter().any(|one| one.node == *id && !one.draining);
-    let mut led = cluster.groups.iter().filter(|group| group.leader == Some(node));
+    let mut led = cluster.groups.iter().filter(|group| group.leader == Some(node.id));
     if let Some(group) = led.find(|group| !group.voters.iter().any(may_lead)) {
         terminal::print(&format!(
-            "node {node} is drained, but no other voter can lead {}\n\
+            "{node} is drained, but no other voter can lead {}\n\
              next: before you stop it, move its groups away with\n  {plan}\n",
             group.group
         ))?;
         return Ok(Exit::Success);
     }
-    until_drained(&client, node).await?;
+    until_drained(&client, node.id).await?;
     terminal::print(&format!(
-        "node {node} leads no group and can be stopped\n\
+        "{node} leads no group and can be stopped\n\
          next: after its restart, let it lead again with\n  \
-         {} cluster drain {node} --off{}\n",
+         {} cluster drain {} --off{}\n",
         terminal::program(),
+        arguments.node,
         url_flag(client.address())
     ))?;
     if cluster.layout.is_some() {

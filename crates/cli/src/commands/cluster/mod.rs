@@ -1,7 +1,7 @@
 //! `acquaint cluster`: creates a cluster, changes its members, and shows its status.
 //!
 //! ```text
-//! serve ─► init ─► (serve, join)… ─► status, layout, transfer-leader, drain, compare ─► remove
+//! setup ─► serve ─► init ─► (serve, join)… ─► status, layout, transfer-leader, drain, compare ─► remove
 //! ```
 
 mod compare;
@@ -10,7 +10,10 @@ mod join;
 mod layout;
 mod layout_text;
 mod members;
+mod names;
 mod recover;
+mod setup;
+mod start;
 mod status;
 mod workspaces;
 
@@ -27,7 +30,9 @@ pub(crate) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Create a cluster of one node, which other nodes can join
+    /// Write the configurations, certificates, secrets and units of a production cluster
+    Setup(setup::Setup),
+    /// Create a cluster on the node at --url, which other nodes can join
     Init(init::Init),
     /// Add the node at --url to the cluster of the node at --member, as a voter or a read replica
     Join(join::Join),
@@ -57,6 +62,7 @@ enum Command {
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
+        Command::Setup(arguments) => setup::setup(arguments),
         Command::Init(arguments) => init::init(arguments).await,
         Command::Join(arguments) => join::join(arguments).await,
         Command::Status(arguments) => status::status(arguments).await,

@@ -5,7 +5,9 @@ use std::time::Duration;
 use acquaint_api::cluster::{ClusterBody, NodeBody, ReplicaBody};
 use clap::Args;
 
-use crate::connect::Connection;
+use super::names::Names;
+use super::start::until_caught_up;
+use crate::connect::{Connection, scheme};
 use crate::exit::Exit;
 use crate::terminal::{self, ago, grouped, printable, table};
 
@@ -14,13 +16,19 @@ pub(super) struct Status {
     /// Print the status as JSON
     #[arg(long)]
     json: bool,
+    /// Do not wait for a node that is starting
+    #[arg(long)]
+    no_wait: bool,
     #[command(flatten)]
     connection: Connection,
 }
 
 pub(super) async fn status(arguments: Status) -> anyhow::Result<Exit> {
     let client = arguments.connection.client()?;
-    let mut cluster = client.cluster().await?;
+    let mut cluster = match arguments.no_wait {
+        true => client.cluster().await?,
+        false => until_caught_up(&client).await?,
+    };
     // A node without contact to a majority serves no requests.
     if cluster.ready
         && let Err(error) = client.ready().await
@@ -30,7 +38,11 @@ pub(super) async fn status(arguments: Status) -> anyhow::Result<Exit> {
     }
     match arguments.json {
         true => terminal::print_json(&cluster)?,
-        false => terminal::print(&status_text(&cluster))?,
+        false => {
+            // The status is of use without the names, too.
+            let names = Names::read(&client).await.unwrap_or_default();
+            terminal::print(&status_text(&cluster, &names))?;
+        }
     }
     match cluster.cluster.is_some() && cluster.ready {
         true => Ok(Exit::Success),
@@ -38,7 +50,7 @@ pub(super) async fn status(arguments: Status) -> anyhow::Result<Exit> {
     }
 }
 
-fn status_text(cluster: &ClusterBody) -> String {
+fn status_text(cluster: &ClusterBody, names: &Names) -> String {
     let Some(id) = &cluster.cluster else {
         return unformed_text(cluster);
     };
@@ -55,7 +67,7 @@ fn status_text(cluster: &ClusterBody) -> String {
     text.push('\n');
     // A node that was never configured for a cluster lists no members.
     if !cluster.nodes.is_empty() {
-        text.push_str(&nodes_table(cluster));
+        text.push_str(&nodes_table(cluster, names));
         text.push('\n');
     }
     text.push_str(&groups_table(cluster));
@@ -64,17 +76,18 @@ fn status_text(cluster: &ClusterBody) -> String {
 
 fn unformed_text(cluster: &ClusterBody) -> String {
     let address = cluster.http_address.as_deref().unwrap_or("http://<this-node>");
-    let program = terminal::program();
+    let (program, scheme) = (terminal::program(), scheme(address));
     format!(
         "this node belongs to no cluster yet\n\
          create a cluster:  {program} cluster init --url {address}\n\
-         join a cluster:    {program} cluster join --url {address} --member http://<member>\n"
+         join a cluster:    {program} cluster join --url {address} --member {scheme}://<member>\n"
     )
 }
 
-fn nodes_table(cluster: &ClusterBody) -> String {
+fn nodes_table(cluster: &ClusterBody, names: &Names) -> String {
     let heading = [
         "node",
+        "name",
         "role",
         "leads",
         "caught up",
@@ -98,6 +111,7 @@ fn nodes_table(cluster: &ClusterBody) -> String {
         };
         [
             node.node.to_string(),
+            names.node(node.node).name.unwrap_or_default(),
             format!("{}{draining}", node.role_name()),
             node.leads.to_string(),
             caught_up.to_owned(),
@@ -200,33 +214,37 @@ mod tests {
 
     #[test]
     fn a_cluster_is_two_tables() {
+        let names = Names::of(
+            "acquaint_member_info{name=\"node-1\",node=\"1\"} 1\n\
+             acquaint_member_info{name=\"node-2\",node=\"2\"} 1\n",
+        );
         expect![[r#"
             cluster c0ffee, seen by node 1 (ready), command version 7
             ! node 3 is silent
 
-            node  role              leads  caught up  last contact  version  peer address  http address    zone
-            1     voter             2      yes        this node     1.0.0    n1:7400       http://n1:8080  z1
-            2     voter (draining)  1      yes        12s ago       1.0.0    n2:7400       http://n2:8080  z2
-            3     learner           0      no         18s ago       1.0.0    n3:7400       http://n3:8080  z3
+            node  name    role              leads  caught up  last contact  version  peer address  http address    zone
+            1     node-1  voter             2      yes        this node     1.0.0    n1:7400       http://n1:8080  z1
+            2     node-2  voter (draining)  1      yes        12s ago       1.0.0    n2:7400       http://n2:8080  z2
+            3             learner           0      no         18s ago       1.0.0    n3:7400       http://n3:8080  z3
 
             group       leader  this node  term  applied  behind  voters  learners
             identity-0  1       leader     4     1,200    4       1,2     3
-        "#]].assert_eq(&status_text(&cluster()));
+        "#]].assert_eq(&status_text(&cluster(), &names));
     }
 
     #[test]
     fn a_node_without_a_cluster_gets_instructions() {
         let alone = ClusterBody {
             cluster: None,
-            http_address: Some("http://n1:8080".to_owned()),
+            http_address: Some("https://n1:8080".to_owned()),
             problems: Vec::new(),
             ..cluster()
         };
         expect![[r#"
             this node belongs to no cluster yet
-            create a cluster:  acquaint cluster init --url http://n1:8080
-            join a cluster:    acquaint cluster join --url http://n1:8080 --member http://<member>
+            create a cluster:  acquaint cluster init --url https://n1:8080
+            join a cluster:    acquaint cluster join --url https://n1:8080 --member https://<member>
         "#]]
-        .assert_eq(&status_text(&alone));
+        .assert_eq(&status_text(&alone, &Names::default()));
     }
 }
