@@ -206,6 +206,12 @@ measures() {
     sh tests/experience/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
 }
 
+# docs/operating/production.md, the files of `cluster setup`, and the errors of connections.
+production() {
+    ACQUAINT_TEST_PROGRAM="$CARGO_TARGET_DIR/debug/acquaint" \
+        python3 -B -m unittest discover --quiet -s tests/production
+}
+
 # The one fully optimised build. It takes the processor time that the other parts leave.
 optimised="$CARGO_TARGET_DIR/image/acquaint"
 image() {
@@ -281,11 +287,13 @@ fi
 part tests tests
 if has_short_runs; then
     part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
+    part production production
     part lints end lints
     part examples examples
 fi
 if has_long_runs; then
     part docs docs
+    part site make site
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part annotation sh tests/annotation/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
