@@ -149,6 +149,28 @@ fn damaged_files_are_named_as_such() {
     }
 }
 
+/// RocksDB takes a record that seems to reach beyond the end of the file for an unfinished write.
+#[test]
+fn a_wrong_length_in_the_manifest_is_damage_and_costs_no_table() {
+    let dir = closed_store();
+    let path = db_file(dir.path(), |name| name.starts_with("MANIFEST"));
+    let whole = fs::read(&path).unwrap();
+    let mut start = 0;
+    while start < whole.len() {
+        for (place, bits) in [(5, 0x40), (5, 0xFF), (6, 0x04)] {
+            let mut bytes = whole.clone();
+            bytes[start + place] ^= bits;
+            fs::write(&path, bytes).unwrap();
+            let error = open_error(dir.path());
+            assert!(matches!(error, Error::Corrupt { .. }), "record at {start}: {error}");
+        }
+        start += 7 + usize::from(u16::from_le_bytes([whole[start + 4], whole[start + 5]]));
+    }
+    fs::write(&path, whole).unwrap();
+    let store = Store::open(&StoreOptions::new(dir.path())).unwrap();
+    assert_eq!(store.view().get(&key()).unwrap(), Some(watermark(1)));
+}
+
 /// A closed store with 100 writes in its write-ahead log, synced up to write `synced`, and the path
 /// of that log.
 fn store_with_log(synced: u64) -> (tempfile::TempDir, PathBuf) {

@@ -37,7 +37,7 @@ pub(crate) mod row_cache;
 pub(crate) mod scrub;
 mod shrink;
 mod statistics;
-mod torn_manifest;
+pub(crate) mod torn_manifest;
 mod upgrade;
 mod verification;
 mod view;

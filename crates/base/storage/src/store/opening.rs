@@ -6,7 +6,7 @@ use rocksdb::{Cache, ColumnFamilyDescriptor, DB, Options};
 
 use super::directory::fsync;
 use super::engine::{self, FAMILIES};
-use super::torn_manifest::TornManifest;
+use super::torn_manifest::{self, TornManifest};
 use super::{StoreOptions, format_marker};
 use crate::Error;
 
@@ -17,6 +17,7 @@ pub(super) fn recover_db(
     cache: &Cache,
     compacts: bool,
 ) -> Result<DB, Error> {
+    torn_manifest::check_end(&options.path, &options.path.join("db"))?;
     let open = || open_db(options, database, cache, compacts);
     open().or_else(|error| match TornManifest::behind(&error, &options.path.join("db")) {
         Some(torn) if options.read_only => Err(torn.into_error()),
