@@ -57,6 +57,8 @@ pub struct Matter {
     pub side: Option<Side>,
     /// The time of the first reply of an employee after the opening, or else of its first end.
     pub responded: Option<Timestamp>,
+    /// Whether it has ended, and nobody has recorded when it was first answered.
+    is_response_unknown: bool,
     /// The time since which a ticket waits for a reply, here or in its conversations.
     pub waiting: Option<Timestamp>,
     /// The requests and the replies of a ticket.
@@ -124,10 +126,11 @@ impl Matter {
         self.closed.is_none()
     }
 
-    /// Whether it is a ticket that the customer has opened.
+    /// Whether it is a ticket that the customer has opened, and whose first wait can be told.
     pub fn expects_reply(&self) -> bool {
         let is_of_customer = matches!(self.side, Some(Side::Customer) | None);
-        self.kind == MatterKind::Ticket && self.opened.is_some() && is_of_customer
+        let is_opened = self.kind == MatterKind::Ticket && self.opened.is_some();
+        is_opened && is_of_customer && !self.is_response_unknown
     }
 
     /// Whether it is open and past its due time.
@@ -178,6 +181,7 @@ impl Matter {
             sender: first.sender.clone(),
             side: first.side,
             responded: None,
+            is_response_unknown: false,
             waiting: None,
             turns: Turns::default(),
             thread: Thread::default(),
@@ -229,7 +233,11 @@ impl Matter {
             self.closed = None;
         }
         self.has_server |= !report.sender.public;
-        if (report.is_reply || step == MatterStep::Closed) && self.opened.is_some() {
+        let is_response = report.is_reply || step == MatterStep::Closed;
+        // A reply in an earlier step is the first response, whatever the end says.
+        self.is_response_unknown |=
+            step == MatterStep::Closed && report.is_response_unknown && self.responded.is_none();
+        if is_response && self.opened.is_some() && !self.is_response_unknown {
             self.responded.get_or_insert(report.time);
         }
         if self.kind == MatterKind::Ticket {

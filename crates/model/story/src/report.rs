@@ -91,6 +91,8 @@ pub struct Report {
     pub(crate) is_by_id: bool,
     /// Whether it ends a case that has moved to another customer.
     pub(crate) is_move: bool,
+    /// Whether it ends a ticket whose first response nobody has recorded.
+    pub(crate) is_response_unknown: bool,
     pub(crate) is_request: bool,
     /// The courtesy in a request that has nothing else.
     pub(crate) courtesy: Option<Courtesy>,
@@ -151,6 +153,8 @@ impl Report {
             payment: Payment::of(sent),
             is_by_id: interaction.is_by_id(),
             is_move: is_move(sent),
+            is_response_unknown: is_matter
+                && sent.value(&["first_response"]).and_then(Value::as_str) == Some("unknown"),
             is_request: waiting::is_request(sent, side),
             courtesy: None,
             is_automatic: false,
@@ -179,6 +183,9 @@ impl Report {
             entry.currency.and_then(|_| fields.take(&["currency"]));
         }
         report.due.and_then(|_| fields.take(DUE));
+        if report.is_response_unknown {
+            fields.take(&["first_response"]);
+        }
         if has_people {
             fields.take_sides();
             fields.take(&["message_id"]);

@@ -31,8 +31,10 @@ impl Moment<'_> {
     }
 
     fn has_returned_since(&self, since: Timestamp) -> bool {
-        let returns = RETURNS.iter().filter_map(|name| Some(self.events(name, None).last()?.time));
-        returns.chain(self.last_order()).any(|time| time > since)
+        let mut returns =
+            RETURNS.iter().filter_map(|name| Some(self.events(name, None).last()?.time));
+        // In a change of the plan, one subscription starts at the moment when the other ends.
+        returns.any(|time| time >= since) || self.last_order().is_some_and(|time| time > since)
     }
 
     /// The time of the recommendation that holds.
