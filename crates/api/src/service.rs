@@ -26,7 +26,8 @@ use crate::experience::{
     SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use crate::imports::{
-    ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+    ImportReport, ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery,
+    KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
 };
 use crate::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use crate::privacy::{PolicyBody, PolicyRequest};
@@ -287,6 +288,13 @@ pub trait Service: Send + Sync {
         /// Returns a page of the refusals that remain of an undone run.
         fn kept_refusals(&self, run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody
             else "list kept refusals";
+
+        /// Returns the runs of imports in the next part of the workspace.
+        fn import_runs(&self, query: &ImportsQuery) -> ImportRunsBody else "list imports";
+
+        /// Returns a page of the messages that the runs of a snapshot have added.
+        fn import_snapshot(&self, name: &str, query: &ImportsQuery) -> SnapshotBody
+            else "read a snapshot";
 
         /// Stores a statement about the customer with this key, and about no other. An error stores
         /// nothing.

@@ -1,7 +1,8 @@
 //! The calls for the runs of imports, and for the export that an import restores.
 
 use acquaint_api::imports::{
-    ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+    ImportReport, ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery,
+    KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
 };
 use acquaint_api::{ErrorCode, ReadOptions};
 use reqwest::{Method, RequestBuilder, Response};
@@ -38,6 +39,22 @@ impl Client {
     ) -> Result<KeptRefusalsBody, ClientError> {
         let request =
             self.authorized(Method::GET, &["v1", "imports", &run.to_string(), "refusals"]);
+        self.read(request.query(query)).await
+    }
+
+    /// Returns the runs of imports in the next part of the workspace.
+    /// [`ImportRunsBody::add`] joins the pages.
+    pub async fn import_runs(&self, query: &ImportsQuery) -> Result<ImportRunsBody, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "imports"]).query(query)).await
+    }
+
+    /// Returns a page of the messages that the runs of a snapshot have added.
+    pub async fn import_snapshot(
+        &self,
+        name: &str,
+        query: &ImportsQuery,
+    ) -> Result<SnapshotBody, ClientError> {
+        let request = self.authorized(Method::GET, &["v1", "import-snapshots", name]);
         self.read(request.query(query)).await
     }
 

@@ -21,7 +21,8 @@ use acquaint_api::experience::{
     SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use acquaint_api::imports::{
-    ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+    ImportReport, ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery,
+    KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
 };
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
@@ -193,6 +194,8 @@ service! {
     fn dismiss_claimants(id: &str) -> ErasureBody;
     fn undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
     fn kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
+    fn import_runs(query: &ImportsQuery) -> ImportRunsBody;
+    fn import_snapshot(name: &str, query: &ImportsQuery) -> SnapshotBody;
     fn cluster() -> ClusterBody;
     fn layout() -> LayoutsBody;
     fn workers() -> WorkersBody;

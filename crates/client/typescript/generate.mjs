@@ -64,6 +64,7 @@ const ROUTES = [
   ["post", "/v1/retention/preview"],
   ["post", "/v1/imports/{run}/undo"],
   ["get", "/v1/imports/{run}/refusals"],
+  ["get", "/v1/imports"],
   ["post", "/v1/webhooks"],
   ["post", "/v1/batch"],
 ];

@@ -1,10 +1,12 @@
-//! The runs of imports, and their undo.
+//! The runs of imports, their undo, and the state of repeated lists.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::token::{self, Reader, TokenError};
@@ -30,6 +32,11 @@ impl ImportRun {
         // The operating system seeds the keys of this hash.
         let bits = RandomState::new().hash_one(());
         Self((bits % (1 << (4 * RUN_DIGITS))).cast_signed())
+    }
+
+    /// The id that interactions store as this number.
+    pub fn of_number(number: i64) -> Self {
+        Self(number)
     }
 
     /// The id as interactions store it.
@@ -126,6 +133,120 @@ pub struct KeptRefusalBody {
     pub purpose: String,
     /// The time of the refusal.
     pub time: String,
+}
+
+/// The selection of a part of a pass through the imported messages.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ImportsQuery {
+    /// The `next` of the previous page.
+    pub page: Option<String>,
+}
+
+impl ImportsQuery {
+    /// The request for the page with this token, or for the first one.
+    pub fn at(page: Option<String>) -> Self {
+        Self { page }
+    }
+}
+
+/// The runs in a part of the workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct ImportRunsBody {
+    /// The runs, latest first. A run can be on several pages, whose counts add up.
+    pub runs: Vec<ImportRunBody>,
+    /// The `page` of the next request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+impl ImportRunsBody {
+    /// Adds the next page.
+    pub fn add(&mut self, page: Self) {
+        let mut runs: BTreeMap<String, ImportRunBody> = BTreeMap::new();
+        for run in self.runs.drain(..).chain(page.runs) {
+            match runs.get_mut(&run.run) {
+                Some(known) => known.add(run),
+                None => drop(runs.insert(run.run.clone(), run)),
+            }
+        }
+        (self.runs, self.next) = (runs.into_values().collect(), page.next);
+        self.runs.sort_by(|one, other| other.began.cmp(&one.began));
+    }
+}
+
+/// The stored messages of a run. A run without any is not listed.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct ImportRunBody {
+    /// The id, with which it is undone.
+    pub run: String,
+    /// The receipt of its first message, RFC 3339.
+    pub began: String,
+    /// The name of the token or key that has sent it.
+    pub source: String,
+    /// The name of the snapshot that it has brought into step.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<String>,
+    /// The number of its messages.
+    pub messages: u64,
+    /// Those numbers for up to eight events or types of messages.
+    pub events: BTreeMap<String, u64>,
+}
+
+impl ImportRunBody {
+    const EVENTS_MAX: usize = 8;
+
+    /// Adds further messages of the same run.
+    pub fn add(&mut self, more: Self) {
+        self.messages += more.messages;
+        // The times have one form, so their texts have their order.
+        if more.began < self.began {
+            (self.began, self.source) = (more.began, more.source);
+        }
+        self.snapshot = self.snapshot.take().or(more.snapshot);
+        for (event, count) in more.events {
+            *self.events.entry(event).or_default() += count;
+        }
+        // The first names stay, so that each kept number is complete.
+        while self.events.len() > Self::EVENTS_MAX {
+            self.events.pop_last();
+        }
+    }
+}
+
+/// The member of `context` by which a message belongs to a snapshot. Its `name` is that of the
+/// snapshot, and its other members are the sender's.
+pub const SNAPSHOT_MEMBER: &str = "importSnapshot";
+
+/// A page of the messages of a snapshot.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct SnapshotBody {
+    /// The messages, in no order. A page before the last one can be empty.
+    pub messages: Vec<SnapshotMessageBody>,
+    /// The `page` of the next request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// The statements of a message of a snapshot.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct SnapshotMessageBody {
+    /// The time, RFC 3339.
+    pub time: String,
+    /// The identifiers as `namespace:value`, the strongest first.
+    pub keys: Vec<String>,
+    /// The `traits` of the message.
+    pub traits: BTreeMap<String, Value>,
+    /// The decisions in its `context.consent`, by purpose.
+    pub consents: BTreeMap<String, bool>,
+    /// Its `context.importSnapshot`.
+    pub mark: Value,
 }
 
 /// The last interaction that a search for a run has read. Clients see an opaque text.

@@ -108,6 +108,8 @@ actions! {
     PreviewImportUndo = "preview_import_undo",
     UndoImport = "undo_import",
     ListKeptRefusals = "list_kept_refusals",
+    ListImports = "list_imports",
+    ReadImportSnapshot = "read_import_snapshot",
     AdmitNode = "admit_node",
     AddLearner = "add_learner",
     PromoteNode = "promote_node",
@@ -167,6 +169,7 @@ impl Action {
             | Self::ReadErasures
             | Self::ReadRetention
             | Self::PreviewImportUndo
+            | Self::ListImports
             | Self::ReadCluster
             | Self::ReadNode
             | Self::ListWorkers
@@ -196,6 +199,7 @@ impl Action {
                 | Self::RestoreMessages
                 | Self::UndoImport
                 | Self::ListKeptRefusals
+                | Self::ReadImportSnapshot
                 | Self::RebuildIdentity
                 | Self::SwitchRules
         )

@@ -13,6 +13,7 @@ from .models import (
     ErasurePreviewBody,
     ErasuresBody,
     ErasureStatus,
+    ImportRunsBody,
     ImportUndoBody,
     KeptRefusalsBody,
     RetentionBody,
@@ -104,6 +105,10 @@ class ErasureCalls:
     def set_retention(self, policy: RetentionPolicy) -> RetentionBody:
         """Replaces the periods. Data without a period is kept."""
         return cast(RetentionBody, self._request("PUT", "/v1/retention", body=policy))
+
+    def import_runs(self, *, page: str | None = None) -> ImportRunsBody:
+        """The runs of imports in a part of the workspace. The counts of all pages add up."""
+        return cast(ImportRunsBody, self._request("GET", "/v1/imports", {"page": page}))
 
     def undo_import(
         self, run: str, *, dry_run: bool = False, page: str | None = None

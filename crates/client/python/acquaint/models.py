@@ -882,6 +882,30 @@ class IdentifierBody(_IdentifierBody, total=False):
     profileId: Optional[str]  # The profile id of this identifier, which always resolves.
 
 
+class _ImportRunBody(TypedDict):
+    began: str  # The receipt of its first message, RFC 3339.
+    events: dict[str, int]  # Those numbers for up to eight events or types of messages.
+    messages: int  # The number of its messages.
+    run: str  # The id, with which it is undone.
+    source: str  # The name of the token or key that has sent it.
+
+
+class ImportRunBody(_ImportRunBody, total=False):
+    """The stored messages of a run."""
+
+    snapshot: Optional[str]  # The name of the snapshot that it has brought into step.
+
+
+class _ImportRunsBody(TypedDict):
+    runs: list[ImportRunBody]  # The runs, latest first.
+
+
+class ImportRunsBody(_ImportRunsBody, total=False):
+    """The runs in a part of the workspace."""
+
+    next: Optional[str]  # The `page` of the next request.
+
+
 class _ImportUndoBody(TypedDict):
     messages: int  # The messages that this step has deleted, or would delete.
     refusing: int  # Those of them with a refusal, which stays.

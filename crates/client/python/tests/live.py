@@ -233,6 +233,8 @@ found = client.preview_retention({"interactionsDays": 36_500})
 expect(found["counts"]["removed"] == 0, "preview_retention", found)
 found = client.undo_import("5c1d0e7a92b4", dry_run=True)
 expect(found["messages"] == 0, "undo_import", found)
+found = client.import_runs()
+expect(all(run["messages"] > 0 for run in found["runs"]), "import_runs", found)
 found = client.kept_refusals("5c1d0e7a92b4")
 expect(found["refusals"] == [], "kept_refusals", found)
 found = client.retention()["policy"]

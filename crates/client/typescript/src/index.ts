@@ -18,6 +18,7 @@ import type {
   ErasureMode,
   ErasurePreviewBody,
   ErasuresBody,
+  ImportRunsBody,
   ImportUndoBody,
   ImportUndoRequest,
   KeptRefusalsBody,
@@ -357,6 +358,11 @@ export class Client extends ExperienceCalls {
   /** Replaces the periods. Data without a period is kept. */
   setRetention(policy: RetentionPolicy): Promise<RetentionBody> {
     return this.#request("PUT", "/v1/retention", { body: policy });
+  }
+
+  /** The runs of imports in a part of the workspace. The counts of all pages add up. */
+  importRuns(query: { page?: string } = {}): Promise<ImportRunsBody> {
+    return this.#request("GET", "/v1/imports", { query });
   }
 
   /** Deletes the next messages of an import's run. Repeat it with `next` as the page. */

@@ -1246,6 +1246,33 @@ export interface components {
             /** @description The canonical value. */
             value: string;
         };
+        /** @description The stored messages of a run. A run without any is not listed. */
+        ImportRunBody: {
+            /** @description The receipt of its first message, RFC 3339. */
+            began: string;
+            /** @description Those numbers for up to eight events or types of messages. */
+            events: {
+                [key: string]: number;
+            };
+            /**
+             * Format: int64
+             * @description The number of its messages.
+             */
+            messages: number;
+            /** @description The id, with which it is undone. */
+            run: string;
+            /** @description The name of the snapshot that it has brought into step. */
+            snapshot?: string | null;
+            /** @description The name of the token or key that has sent it. */
+            source: string;
+        };
+        /** @description The runs in a part of the workspace. */
+        ImportRunsBody: {
+            /** @description The `page` of the next request. */
+            next?: string | null;
+            /** @description The runs, latest first. A run can be on several pages, whose counts add up. */
+            runs: components["schemas"]["ImportRunBody"][];
+        };
         /** @description The effect of one step of an undo. */
         ImportUndoBody: {
             /**
@@ -3307,6 +3334,8 @@ export type Highlight = components['schemas']['Highlight'];
 export type HitBody = components['schemas']['HitBody'];
 export type HoldoutBody = components['schemas']['HoldoutBody'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
+export type ImportRunBody = components['schemas']['ImportRunBody'];
+export type ImportRunsBody = components['schemas']['ImportRunsBody'];
 export type ImportUndoBody = components['schemas']['ImportUndoBody'];
 export type ImportUndoRequest = components['schemas']['ImportUndoRequest'];
 export type InteractionBody = components['schemas']['InteractionBody'];

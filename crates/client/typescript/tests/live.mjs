@@ -233,6 +233,7 @@ await step("subject access, erasure and retention", async () => {
   await assert.rejects(client.annotateHistory(), /annotation is off/);
   assert.equal((await client.previewRetention({ interactionsDays: 36_500 })).counts.removed, 0);
   assert.equal((await client.undoImport("5c1d0e7a92b4", { dryRun: true })).messages, 0);
+  assert.ok((await client.importRuns()).runs.every((run) => run.messages > 0));
   assert.deepEqual((await client.keptRefusals("5c1d0e7a92b4")).refusals, []);
   const { policy } = await client.retention();
   assert.deepEqual((await client.setRetention(policy)).policy, policy);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
+use acquaint_api::imports::SNAPSHOT_MEMBER;
 use acquaint_profile::reading::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, LIST_NAMES, Reading, Role};
 use acquaint_profile::{FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
@@ -63,6 +64,8 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     interaction.set_annotation(None);
     let import_run = interaction.import_run();
     let context = &mut interaction.context;
+    // Without it, a snapshot could no longer clear the traits that stay.
+    let snapshot = context.remove_entry(SNAPSHOT_MEMBER);
     let categories = context.get("consent").and_then(|consent| consent.get("categoryPreferences"));
     context.retain(|name, value| {
         name == "traits" && has_members(value) || is_removal && name == ACCOUNT_IN_CONTEXT
@@ -72,6 +75,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
         context.insert("consent".to_owned(), Value::Map(consent.into()));
     }
     let has_context = !context.is_empty();
+    context.extend(snapshot);
     interaction.set_import_run(import_run);
     interaction.flags |= Flags::REDUCED;
     interaction.kind != Kind::Identify || !interaction.traits.is_empty() || has_context

@@ -17,6 +17,7 @@
 
 mod erasure;
 mod gauges;
+mod imports;
 mod lifecycle;
 mod metrics;
 mod refusals;
@@ -25,7 +26,6 @@ mod reviser;
 mod rows;
 mod safeguards;
 mod scrub;
-mod undo;
 
 pub use erasure::eraser::Eraser;
 pub use erasure::progress::ErasureTracker;

@@ -1,10 +1,7 @@
-//! The use cases of erasure, retention, the undo of imports and the scrub.
+//! The use cases of erasure, retention and the scrub.
 
 use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
-};
-use acquaint_api::imports::{
-    ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
 };
 use acquaint_api::retention::{RetentionBody, RetentionPolicy, RetentionPreviewBody};
 use acquaint_api::scrub::ScrubBody;
@@ -64,24 +61,6 @@ impl Authorized<Erase> {
     /// The data that a policy would remove.
     pub fn preview_retention(&self, policy: RetentionPolicy) -> Running<'_, RetentionPreviewBody> {
         Box::pin(self.node.lifecycle.preview_retention(&self.caller, policy))
-    }
-
-    /// Deletes or counts the next messages that a run of an import has added.
-    pub fn undo_import<'a>(
-        &'a self,
-        run: ImportRun,
-        request: &'a ImportUndoRequest,
-    ) -> Running<'a, ImportUndoBody> {
-        Box::pin(self.node.lifecycle.undo_import(&self.node.ingest, &self.caller, run, request))
-    }
-
-    /// A page of the refusals that remain of an undone run.
-    pub fn kept_refusals<'a>(
-        &'a self,
-        run: ImportRun,
-        query: &'a KeptRefusalsQuery,
-    ) -> Running<'a, KeptRefusalsBody> {
-        Box::pin(self.node.lifecycle.kept_refusals(&self.caller, run, query))
     }
 
     /// The progress of the scrub.

@@ -20,7 +20,8 @@ use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
 };
 use acquaint_api::imports::{
-    ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+    ImportReport, ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery,
+    KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
 };
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
@@ -230,6 +231,8 @@ impl Service for NodeService {
         Erase dismiss_claimants(id: &str) -> ErasureBody;
         Erase undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
         Erase kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
+        Erase import_runs(query: &ImportsQuery) -> ImportRunsBody;
+        ProfilesRead import_snapshot(name: &str, query: &ImportsQuery) -> SnapshotBody;
         FactsRead sources() -> SourcesBody;
         FactsRead sources_report() -> SourcesReport;
         FactsRead doctor() -> DoctorBody;

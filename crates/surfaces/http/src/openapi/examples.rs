@@ -46,6 +46,7 @@ fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
         ("/v1/duplicates/runs/{id}", "id") => "0000019b76da7c00".into(),
         (_, "id") if path.starts_with("/v1/erasures/") => "ticket-4711".into(),
         (_, "run") if path.starts_with("/v1/imports/") => "5c1d0e7a92b4".into(),
+        ("/v1/import-snapshots/{name}", "name") => "members".into(),
         ("/v1/keys/{id}", "id") => "web-shop".into(),
         (_, "id") if path.starts_with("/v1/webhooks/") => "wh_00c0ffee00c0ffee".into(),
         ("/docs/errors/{code}", "code") => "profile_not_found".into(),

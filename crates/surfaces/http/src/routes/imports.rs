@@ -1,11 +1,12 @@
-//! The undo of imports.
+//! The runs of imports: their list, their undo, and the messages of a snapshot.
 
 use acquaint_api::imports::{
-    ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+    ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery, KeptRefusalsBody,
+    KeptRefusalsQuery, SnapshotBody,
 };
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_node::Authorized;
-use acquaint_node::scopes::Erase;
+use acquaint_node::scopes::{Erase, ProfilesRead};
 use axum::Json;
 
 use crate::failure::Failure;
@@ -53,6 +54,45 @@ pub(crate) async fn kept_refusals(
     Parameters(query): Parameters<KeptRefusalsQuery>,
 ) -> Result<Json<KeptRefusalsBody>, Failure> {
     Ok(Json(caller.kept_refusals(parse_run(&run)?, &query).await?))
+}
+
+/// List the runs of imports. Repeat it while there is a `next`, and add the counts of each run.
+#[utoipa::path(
+    get,
+    path = "/v1/imports",
+    operation_id = "import_runs",
+    tag = "erasure",
+    params(ImportsQuery),
+    responses(
+        (status = 200, description = "The runs in a part of the workspace.", body = ImportRunsBody),
+        (status = 400, description = "The page is invalid.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn import_runs(
+    caller: Authorized<Erase>,
+    Parameters(query): Parameters<ImportsQuery>,
+) -> Result<Json<ImportRunsBody>, Failure> {
+    Ok(Json(caller.import_runs(&query).await?))
+}
+
+/// Get the messages that the runs of a snapshot have added. The token must have no purposes.
+#[utoipa::path(
+    get,
+    path = "/v1/import-snapshots/{name}",
+    operation_id = "import_snapshot",
+    tag = "erasure",
+    params(("name" = String, Path, description = "The name of the snapshot."), ImportsQuery),
+    responses(
+        (status = 200, description = "A page of messages. An unknown snapshot has none.", body = SnapshotBody),
+        (status = 400, description = "The page is invalid.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn import_snapshot(
+    caller: Authorized<ProfilesRead>,
+    Segment(name): Segment,
+    Parameters(query): Parameters<ImportsQuery>,
+) -> Result<Json<SnapshotBody>, Failure> {
+    Ok(Json(caller.import_snapshot(&name, &query).await?))
 }
 
 /// Reads the id of a run.

@@ -131,6 +131,8 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(retention::preview_retention))
         .routes(routes!(imports::undo_import))
         .routes(routes!(imports::kept_refusals))
+        .routes(routes!(imports::import_runs))
+        .routes(routes!(imports::import_snapshot))
 }
 
 /// The routes that other systems call, each with a proof of its own.

@@ -59,6 +59,8 @@ pub(crate) const ROUTES: &[&str] = &[
     "GET /v1/identity/merges",
     "GET /v1/identity/rules",
     "GET /v1/identity/rules/{epoch}",
+    "GET /v1/import-snapshots/{name}",
+    "GET /v1/imports",
     "GET /v1/imports/{run}/refusals",
     "GET /v1/journey",
     "GET /v1/keys",

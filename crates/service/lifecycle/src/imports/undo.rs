@@ -8,9 +8,6 @@
 //! - A refusal is stored again before its message goes.
 //! - It states no safeguards: the graph becomes that of the remaining messages.
 
-mod refusals;
-mod search;
-
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -25,7 +22,8 @@ use acquaint_query::ReadContext;
 use acquaint_storage::command::{Edit, LifecycleCommand, StrandPlace};
 use acquaint_storage::row::UndoRow;
 
-use self::search::Search;
+use super::refusals;
+use super::search::Search;
 use crate::Lifecycle;
 use crate::reviser::Revisions;
 
@@ -44,7 +42,7 @@ struct Withdrawal {
 impl Withdrawal {
     fn read(context: &ReadContext<'_>, run: ImportRun, search: &mut Search) -> Result<Self, Error> {
         let mut found = Self::default();
-        search.advance(context, |key, row| {
+        search.advance_in_run(context, run, |key, row| {
             if refusals::kept(&row.interaction).is_none() {
                 let statements = refusals::statements(context, run, &row.interaction)?;
                 found.messages += 1;
@@ -70,7 +68,7 @@ impl Lifecycle {
     ) -> Result<ImportUndoBody, Error> {
         let (workspace, deletes) = (caller.workspace, !request.dry_run);
         let action = if deletes { Action::UndoImport } else { Action::PreviewImportUndo };
-        let mut search = Search::new(workspace, run, action, request.page.as_deref())?;
+        let mut search = Search::new(workspace, &run.to_string(), action, request.page.as_deref())?;
         let step = Box::pin(async move {
             self.local.catch_up().await?;
             let (mut body, mut strands) = (ImportUndoBody::default(), BTreeSet::new());
@@ -131,14 +129,15 @@ impl Lifecycle {
         query: &KeptRefusalsQuery,
     ) -> Result<KeptRefusalsBody, Error> {
         let action = Action::ListKeptRefusals;
-        let mut search = Search::new(caller.workspace, run, action, query.page.as_deref())?;
+        let mut search =
+            Search::new(caller.workspace, &run.to_string(), action, query.page.as_deref())?;
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
         let list = async move {
             self.local.catch_up().await?;
             let mut refusals = Vec::new();
             while search.continues() {
                 let read = self.read(caller.workspace, move |context| {
-                    search.advance(context, |_, row| {
+                    search.advance_in_run(context, run, |_, row| {
                         refusals.extend(refusals::kept(&row.interaction));
                         Ok(ControlFlow::Continue(()))
                     })?;

@@ -18,14 +18,13 @@ use crate::rows::PAGE_ROWS;
 
 /// The reads of one view.
 const VIEW_READS: usize = 512;
-/// The interactions of the run that one request finds.
+/// The findings of one request.
 const FOUND_MAX: usize = 2_048;
 /// The time after which a request opens no further view.
 const REQUEST_TIME: Duration = Duration::from_secs(5);
 
-/// The search for the interactions of a run.
+/// The search for imported interactions.
 pub(super) struct Search {
-    run: ImportRun,
     /// The digest in its tokens. The token of a dry run must not make an undo skip messages.
     query: u32,
     /// `None` at the end of the pass.
@@ -39,20 +38,19 @@ pub(super) struct Search {
 }
 
 impl Search {
-    /// Begins a pass, or continues it after a page.
+    /// Begins a pass for a run or a snapshot, or continues it after a page.
     pub(super) fn new(
         workspace: WorkspaceId,
-        run: ImportRun,
+        subject: &str,
         action: Action,
         page: Option<&str>,
     ) -> Result<Self, Error> {
-        let query = PageToken::digest([action.as_str(), &run.to_string()]);
+        let query = PageToken::digest([action.as_str(), subject]);
         let began = Instant::now();
-        let start =
-            Self { run, query, slot: Slot::new(0), after: None, reached: None, found: 0, began };
+        let start = Self { query, slot: Slot::new(0), after: None, reached: None, found: 0, began };
         let Some(page) = page else { return Ok(start) };
         let Some(page) = page.parse::<ImportPage>().ok().filter(|page| page.query == query) else {
-            let message = "invalid `page`: expected the `next` of the same request for this run";
+            let message = "invalid `page`: expected the `next` of the same request";
             return Err(Error::refused(ErrorCode::InvalidToken, message));
         };
         let anchor = IdentifierId(page.anchor);
@@ -72,11 +70,24 @@ impl Search {
         self.slot.and(self.reached).map(|page| page.to_string())
     }
 
-    /// Calls `visit` with the next interactions of the run, until it breaks or a limit is reached.
+    /// Calls `visit` with the next interactions of a run, until it breaks or a limit is reached.
+    pub(super) fn advance_in_run(
+        &mut self,
+        context: &ReadContext<'_>,
+        run: ImportRun,
+        mut visit: impl FnMut(&Key, &InteractionRow) -> Result<ControlFlow<()>, Error>,
+    ) -> Result<(), Error> {
+        self.advance(context, |key, row| match row.interaction.import_run() == Some(run.number()) {
+            true => Ok((1, visit(key, row)?)),
+            false => Ok((0, ControlFlow::Continue(()))),
+        })
+    }
+
+    /// The same for all interactions. `visit` says how many findings each one counts for.
     pub(super) fn advance(
         &mut self,
         context: &ReadContext<'_>,
-        mut visit: impl FnMut(&Key, &InteractionRow) -> Result<ControlFlow<()>, Error>,
+        mut visit: impl FnMut(&Key, &InteractionRow) -> Result<(usize, ControlFlow<()>), Error>,
     ) -> Result<(), Error> {
         for _ in 0..VIEW_READS {
             let Some(slot) = self.slot else { break };
@@ -85,11 +96,9 @@ impl Search {
             let rows = context.view.scan::<InteractionRow>(&range, Order::Ascending, PAGE_ROWS)?;
             for (key, row) in &rows {
                 self.pass(key);
-                if row.interaction.import_run() != Some(self.run.number()) {
-                    continue;
-                }
-                self.found += 1;
-                if visit(key, row)?.is_break() || self.found >= FOUND_MAX {
+                let (found, flow) = visit(key, row)?;
+                self.found += found;
+                if flow.is_break() || self.found >= FOUND_MAX {
                     return Ok(());
                 }
             }
