@@ -178,7 +178,7 @@ async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
         "c1,ada@example.com,Bern,yes\nc2,ben@example.com,Bern,no\nc3,cy@example.com,,\nc4,,,";
     std::fs::write(server.dir().join("next.csv"), format!("{header}\n{rows}")).unwrap();
     let preview = import(&server, "next.csv", &["--dry-run"]);
-    let customers = json!({"total": 4, "new": 1, "changed": 1, "joined": 1, "unchanged": 1, "truncated": false});
+    let customers = json!({"total": 4, "new": 1, "changed": 1, "joined": 1, "unchanged": 1, "linesFound": 3, "truncated": false});
     assert_eq!(preview["effect"]["customers"], customers);
     assert_eq!(preview["warnings"], json!([]));
 

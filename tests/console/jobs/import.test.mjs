@@ -80,7 +80,10 @@ test("a list is previewed, imported, saved as a segment and taken back", async (
   assert.equal(await clerk.getByLabel("Segment for").count(), 0);
 
   await page.reload();
-  await follow(page, "Undo…");
+  await follow(page, "Earlier imports");
+  await see(page, "6 records");
+  await assertUsable(page);
+  await follow(page.locator("#items li").first(), "Undo…");
   await see(page, "Delete all");
   assert.equal((await clerk.request.get(page.url())).status(), 403);
   await press(page, "Undo the import");

@@ -6,9 +6,11 @@
 mod erasure;
 mod exceptions;
 mod faults;
+mod joined_tables;
 mod others;
 mod retention;
 mod returns;
+mod snapshots;
 mod undo;
 
 use acquaint_testing::{Server, TOKEN};

@@ -8,19 +8,19 @@ use crate::backup::{Target, fails, next_point};
 const RUN: &str = "5c1d0e7a92b4";
 
 /// Imports a text, and returns the summary.
-fn import_text(server: &Server, name: &str, text: &str, flags: &str) -> Value {
+pub(super) fn import_text(server: &Server, name: &str, text: &str, flags: &str) -> Value {
     std::fs::write(server.dir().join(name), text).unwrap();
     let mut command = at(server, &format!("import {name} --json {flags}"));
     command.current_dir(server.dir());
     succeeds(command).parse().unwrap()
 }
 
-fn import(server: &Server, messages: &[Value]) -> Value {
+pub(super) fn import(server: &Server, messages: &[Value]) -> Value {
     let lines = String::from_iter(messages.iter().map(|one| format!("{one}\n")));
     import_text(server, "lines.ndjson", &lines, "")
 }
 
-fn undo(server: &Server, summary: &Value, flags: &str) -> Value {
+pub(super) fn undo(server: &Server, summary: &Value, flags: &str) -> Value {
     let run = summary["run"].as_str().unwrap();
     succeeds(at(server, &format!("import --undo {run} --json {flags}"))).parse().unwrap()
 }
@@ -33,16 +33,16 @@ fn listed(undone: &Value) -> Vec<String> {
     all
 }
 
-async fn token(server: &Server, scope: &str) -> String {
+pub(super) async fn token(server: &Server, scope: &str) -> String {
     let key = json!({"kind": "token", "name": scope, "scopes": [scope]});
     call(server, "POST /v1/keys", key).await["secret"].as_str().unwrap().to_owned()
 }
 
-async fn profile(server: &Server, key: &str) -> Value {
+pub(super) async fn profile(server: &Server, key: &str) -> Value {
     call(server, &format!("GET /v1/profiles/{key}?interactions=10"), Value::Null).await
 }
 
-async fn consents(server: &Server, key: &str) -> Value {
+pub(super) async fn consents(server: &Server, key: &str) -> Value {
     let profile = profile(server, key).await;
     let all = profile["consents"].as_array().into_iter().flatten();
     all.map(|one| (one["purpose"].as_str().unwrap(), one["granted"].clone())).collect()
@@ -217,4 +217,26 @@ async fn any_node_of_a_layout_takes_a_run_back() {
     assert_eq!(export.matches(r#"{"interaction""#).count(), 12);
     assert!(!export.contains("browser") && !export.contains("gold"), "{export}");
     succeeds(at(&nodes[1], "cluster compare"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn runs_are_listed_as_long_as_an_undo_would_delete_something() {
+    let server = node_with(&customer("ada")).await;
+    let runs = || {
+        let all: Value = succeeds(at(&server, "import --runs --json")).parse().unwrap();
+        let brief = |one: &Value| json!([one["run"], one["messages"], one["events"]]);
+        Vec::from_iter(all["runs"].as_array().unwrap().iter().map(brief))
+    };
+    assert!(succeeds(at(&server, "import --runs")).contains("no run has stored messages"));
+    let first = import(&server, &[subscriber("ada", "ada"), subscriber("bob", "bob")]);
+    let second = import(&server, &customer("cleo")[1..]);
+    let of_second = json!([second["run"], 2, {"Order Completed": 1, "Signed In": 1}]);
+    assert_eq!(runs(), [of_second.clone(), json!([first["run"], 2, {"Listed": 2}])]);
+    assert!(succeeds(at(&server, "import --runs")).contains(first["run"].as_str().unwrap()));
+    erase(&server, "e", "user_id:bob", "forget").await;
+    assert_eq!(runs()[1][1], 1);
+    undo(&server, &first, "");
+    assert_eq!(runs(), [of_second], "its refusals stay, but are no run");
+    let sender = token(&server, "ingest").await;
+    fails(at(&server, &format!("import --runs --token {sender}")), "lacks the scope `erase`");
 }

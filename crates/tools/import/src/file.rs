@@ -182,10 +182,19 @@ impl File {
         })
     }
 
-    /// The messages at the start of a table with a proposal. The lines stay to be read.
+    /// The messages of a table with a proposal, once more. The lines stay to be read.
+    pub fn second_lines(&self) -> Result<Option<Lines>, Error> {
+        self.lines_in(u64::MAX)
+    }
+
+    /// The same for its start.
     pub(crate) fn first_lines(&self) -> Result<Option<Lines>, Error> {
+        self.lines_in(SAMPLE_BYTES)
+    }
+
+    fn lines_in(&self, bytes: u64) -> Result<Option<Lines>, Error> {
         let (Some(copy), Some(proposal)) = (&self.copy, &self.proposal) else { return Ok(None) };
-        let (start, mapping) = (copy.text.source().take(SAMPLE_BYTES), proposal.mapping());
+        let (start, mapping) = (copy.text.source().take(bytes), proposal.mapping());
         let table = Table::open(Box::new(start), self.shape, &mapping, Warnings::default())?;
         Lines::table(table, &mapping).map(Some)
     }

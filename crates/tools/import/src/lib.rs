@@ -24,8 +24,8 @@
 //! - Several batches are in flight, since their order does not matter.
 //! - Every line is accepted, duplicate, retried or rejected. A batch with an unknown outcome is
 //!   sent again.
-//! - Memory is bounded by the batches in flight, and by the facts of an export. What must be known
-//!   of earlier lines is in temporary files.
+//! - Memory is bounded by the batches in flight, by the facts of an export, and by the rows of a
+//!   snapshot. What else must be known of earlier lines is in temporary files.
 //! - An export is restored as it was.
 //!
 //! | folder | subject |
@@ -38,6 +38,7 @@
 //! | `proposal` | a mapping from the names and the values of columns |
 //! | `messages` | the finished messages, with their derived ids |
 //! | `effect` | the customers, money and consents that the messages change |
+//! | `snapshot` | the changes since the last run of a repeated list |
 //! | `transfer` | batches, retries, rejects and the summary |
 //! | `upload` | the same steps within a node, for the console |
 
@@ -51,6 +52,8 @@ mod file_tests;
 mod fuzz;
 #[cfg(test)]
 mod guess_tests;
+#[cfg(test)]
+mod kind_tests;
 mod mail;
 mod mapping;
 mod messages;
@@ -60,6 +63,7 @@ mod replay;
 mod settings;
 #[cfg(test)]
 mod shape_tests;
+pub mod snapshot;
 mod tables;
 mod text;
 mod transfer;

@@ -92,6 +92,8 @@ impl File {
         ] {
             add(name, choice.map(|choice| words[usize::from(choice)].to_owned()));
         }
+        add("--snapshot", self.settings.snapshot.as_ref().map(|name| name.as_str().to_owned()));
+        add("--missing", self.settings.missing.map(|action| action.name().to_owned()));
         for mark in &formats.empty {
             add("--empty", Some(mark.clone()));
         }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use acquaint_mail::Company;
 
 use crate::mapping::{Assignment, Formats, Kind, Mapping};
+use crate::snapshot::{Missing, SnapshotName};
 use crate::text::Encoding;
 use crate::values::numbers::Decimal;
 use crate::values::{DateOrder, time_zone};
@@ -47,6 +48,10 @@ pub struct Settings {
     pub formats: Formats,
     /// The addresses and the domains of the company in mails.
     pub company: Vec<String>,
+    /// The snapshot whose next run the file is.
+    pub snapshot: Option<SnapshotName>,
+    /// The treatment of its missing rows. By default they are cleared, unless that is doubtful.
+    pub missing: Option<Missing>,
     /// Whether a node reads the file, within the formats and limits of an [upload](crate::upload).
     pub is_upload: bool,
 }
@@ -74,6 +79,8 @@ impl Settings {
             ("--timezone", _) => formats.dates.zone = Some(time_zone(value)?),
             ("--date-order", "dmy") => formats.dates.order = Some(DateOrder::DayFirst),
             ("--date-order", "mdy") => formats.dates.order = Some(DateOrder::MonthFirst),
+            ("--snapshot", _) => self.snapshot = Some(value.parse()?),
+            ("--missing", _) => self.missing = Some(value.parse()?),
             ("--sheet", _) => self.sheet = Some(value.clone()),
             ("--header-line", _) => {
                 self.header_line = Some(value.parse().map_err(|_| "expected a line number")?);

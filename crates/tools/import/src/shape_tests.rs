@@ -35,7 +35,14 @@ fn with_flags(flags: &[(&str, &str)]) -> Settings {
 fn a_table_of_no_known_kind_is_a_question_unless_it_looks_like_contacts() {
     let orders =
         "pedido,nome,email,data,valor\nP1,Ana,a@b.example,TIME,9.90\nP2,Rui,r@b.example,TIME,5.00";
-    for table in [MAILER, SUBSCRIPTIONS, CHAT, TICKETS, orders] {
+    for (table, kind) in [
+        (MAILER, Kind::Mailings),
+        (SUBSCRIPTIONS, Kind::Subscriptions),
+        (CHAT, Kind::Conversations),
+    ] {
+        assert_eq!(answered(table, &[]).proposal.unwrap().kind, Some(kind), "{table}");
+    }
+    for table in [TICKETS, orders] {
         let proposal = open(table, &proposing()).proposal.unwrap();
         assert_eq!((proposal.kind, proposal.questions.len()), (None, 1), "{table}");
         assert!(
@@ -62,8 +69,10 @@ fn a_few_repeated_customers_in_a_long_list_are_a_warning() {
 
 #[test]
 fn the_opt_out_in_the_log_of_a_mailer_is_not_lost() {
-    assert_eq!(effect(MAILER, &["events", "type=event"])["events"]["Unsubscribed"], 1);
-    let consents = &effect(MAILER, &["contacts", "optout"])["consents"];
+    assert_eq!(effect(MAILER, &[])["events"]["Unsubscribed"], 1);
+    let unknown = MAILER.replace("OPEN", "zak").replace("CLICK", "zek");
+    assert_eq!(effect(&unknown, &["events", "type=event"])["events"]["Unsubscribed"], 1);
+    let consents = &effect(&unknown, &["contacts", "optout"])["consents"];
     assert_eq!(consents["email_marketing"], json!({"granted": 0, "refused": 1}));
 }
 
@@ -116,7 +125,7 @@ fn an_id_of_any_name_is_offered_as_a_login_only_among_contacts() {
 #[test]
 fn an_unused_column_that_looks_like_more_is_named() {
     for (name, cells, expected) in [
-        ("cliente_id", "501 502", "`cliente_id` looks like an id"),
+        ("asiakas_id", "501 502", "`asiakas_id` looks like an id"),
         ("zq", "K-1 K-2", "`zq` looks like an id"),
         ("zq", "x@b.example y@b.example", "`zq` has email addresses"),
         ("zq", "+442079460958 +12025550142", "`zq` has phone numbers"),
@@ -267,7 +276,7 @@ fn the_wait_for_the_first_reply_is_a_duration() {
         assert_eq!(reply["timestamp"], format!("2025-03-01T{expected}Z"), "{name}");
     }
     let table = "ticket_id,customer_id,subject,created_at,closed_at\nT8,70,Lid,TIME,TIME";
-    assert!(warnings(table, &[]).contains("the tickets have no first reply"));
+    assert!(warnings(table, &[]).contains("the first response of solved tickets is unknown"));
 }
 
 #[test]

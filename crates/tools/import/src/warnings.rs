@@ -10,7 +10,8 @@ const WARNINGS_MAX: usize = 100;
 pub struct Warnings(Arc<Mutex<(Vec<String>, u64)>>);
 
 impl Warnings {
-    pub(crate) fn add(&self, text: &str) {
+    /// Adds a warning, unless it is there.
+    pub fn add(&self, text: &str) {
         let (listed, more) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let text = printable(text);
         if listed.len() == WARNINGS_MAX {

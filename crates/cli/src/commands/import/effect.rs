@@ -9,7 +9,10 @@ pub(super) fn text(effect: &Effect) -> String {
     let mut add = |subject: &str, line: String| {
         text.push_str(&format!("  {subject:<10} {}\n", printable(&line)));
     };
-    add("lines", grouped(effect.lines));
+    let found = effect.customers.stored.as_ref().filter(|_| !effect.customers.truncated);
+    let found =
+        found.map(|stored| format!(", {} of stored customers", grouped(stored.lines_found)));
+    add("lines", grouped(effect.lines) + &found.unwrap_or_default());
     if let Some(first) = &effect.first_reject {
         add("rejected", format!("{} more; the first is {first}", grouped(effect.rejected)));
     }

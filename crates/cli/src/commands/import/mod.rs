@@ -9,6 +9,8 @@ mod failure;
 mod preview;
 mod questions;
 mod reading;
+mod runs;
+mod snapshot;
 mod summary;
 mod undo;
 
@@ -17,6 +19,7 @@ use std::path::{Path, PathBuf};
 
 use acquaint_api::imports::ImportRun;
 use acquaint_client::{Client, ClientError};
+use acquaint_import::snapshot::{Plan, Removed};
 use acquaint_import::{Exported, File, Item, Summary, Warnings};
 use clap::Args;
 
@@ -35,12 +38,15 @@ pub(crate) use acquaint_import::{Options, Rejects};
 pub(crate) struct Arguments {
     /// NDJSON, JSON, CSV, .eml or mbox file, optionally compressed with gzip, a workbook, or a
     /// folder of mails; - for standard input
-    #[arg(required_unless_present = "undo")]
+    #[arg(required_unless_present_any = ["undo", "runs"])]
     file: Option<PathBuf>,
     /// Delete the messages that an earlier run has added; its refusals stay. Needs the scope erase.
     /// With --dry-run, only count them
     #[arg(long, value_name = "RUN", conflicts_with_all = ["file", "Reading", "rejects", "notes"])]
     undo: Option<ImportRun>,
+    /// List the runs whose messages are stored, latest first. Needs the scope erase
+    #[arg(long, conflicts_with_all = ["file", "undo", "Reading", "rejects", "notes", "dry_run"])]
+    runs: bool,
     #[command(flatten)]
     connection: Connection,
     #[command(flatten)]
@@ -76,7 +82,12 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match (arguments.undo, &arguments.file) {
         (Some(run), _) => take_back(&arguments, run).await,
         (None, Some(name)) => import(&arguments, name).await,
-        (None, None) => Err(InvalidArguments("expected a file, or --undo".to_owned()).into()),
+        (None, None) => {
+            let client = &arguments.connection.client()?;
+            reach(client).await?;
+            runs::list(client, arguments.retries, arguments.json).await?;
+            Ok(Exit::Success)
+        }
     }
 }
 
@@ -105,7 +116,7 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     }
     reach(&client).await?;
     let Opened { file, progress, warned } =
-        preview::open(settings, &client, arguments.json).await?;
+        preview::open(settings.clone(), &client, arguments.json).await?;
     let applied = file.words();
     let File { mut lines, warnings, proposal, .. } = file;
     let path =
@@ -132,17 +143,28 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
         batches_in_flight_max: arguments.in_flight as usize,
         retries_max: arguments.retries,
     };
-    let exported = lines.exported();
     // A signal ends a run without its summary.
     if std::io::stderr().is_terminal() || name.as_os_str() == "-" {
         eprintln!("run {}", options.run);
     }
     let command = undo::command(&client, options.run);
-    let loaded = load(&client, lines, &exported, &options, progress, rejects).await;
+    let loaded = if settings.snapshot.is_some() {
+        let node = (&client, arguments.retries);
+        let mut plan = snapshot::plan(&settings, lines, options.run, node).await?;
+        if let Some(question) = plan.question.take() {
+            return Err(InvalidArguments(questions::refusal(&[question])).into());
+        }
+        plan.warning.iter().for_each(|text| warnings.add(text));
+        load_snapshot(&client, plan, &options, rejects).await
+    } else {
+        let exported = lines.exported();
+        load(&client, lines, &exported, &options, progress, rejects).await
+    };
     let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
     summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
-    for warning in summary.lost.warnings() {
+    let postponed = summary.removed.as_ref().and_then(Removed::warning);
+    for warning in summary.lost.warnings().into_iter().chain(postponed) {
         eprintln!("warning: {}", printable(&warning));
         summary.warnings.push(warning);
     }
@@ -167,6 +189,21 @@ pub(crate) async fn load(
     let loaded = acquaint_import::load(client, source, exported, options, rejects, advance);
     let summary = loaded.await.map_err(reported)?;
     progress.finish();
+    Ok(summary)
+}
+
+/// Sends the changed values of a snapshot, and then its removals.
+async fn load_snapshot(
+    client: &Client,
+    plan: Plan,
+    options: &Options,
+    rejects: Rejects,
+) -> anyhow::Result<Summary> {
+    let progress = Progress::of_bytes(None, Default::default());
+    let items = plan.items.into_iter().map(Ok);
+    let mut summary = load(client, items, &Exported::default(), options, progress, rejects).await?;
+    summary.removed = Some(snapshot::remove(&plan.removals, (client, options.retries_max)).await?);
+    summary.snapshot = Some(plan.changes);
     Ok(summary)
 }
 

@@ -5,13 +5,14 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
+use acquaint_api::imports::ImportRun;
 use acquaint_client::Client;
 use acquaint_import::{File, Flag, Settings};
 use anyhow::Context;
 use serde_json::{Value, json};
 
 use super::failure::reported;
-use super::{effect, print_warnings, questions};
+use super::{effect, print_warnings, questions, snapshot};
 use crate::exit::InvalidArguments;
 use crate::input::Input;
 use crate::terminal::{self, Progress, printable, program, quoted};
@@ -60,9 +61,7 @@ pub(super) async fn open(
             say(&line);
             said = line;
         }
-        if file.questions().is_empty() {
-            file.check(client).await.map_err(reported)?;
-        }
+        file.check(client).await.map_err(reported)?;
         let Some(question) = file.questions().first() else { break };
         if json || !questions::ask(question, &mut settings)? {
             print_warnings(&file.warnings, 0);
@@ -91,6 +90,24 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
     // A stream may never end, and the effect of a table depends on the answers.
     let is_stream = input.bytes_total.is_none() && file.proposal.is_none() && !file.is_mail();
     let has_effect = !is_stream && file.questions().is_empty();
+    let mut plan = None;
+    if settings.snapshot.is_some() && file.questions().is_empty() {
+        let lines = file.second_lines().map_err(reported)?;
+        // A file that is no table can be read again, and a stream cannot.
+        let lines = match lines {
+            None if !is_stream => Some(read(&settings)?.0.lines),
+            lines => lines,
+        };
+        if let Some(lines) = lines {
+            plan = Some(snapshot::plan(&settings, lines, ImportRun::random(), (client, 0)).await?);
+        }
+    }
+    if let Some(plan) = &plan {
+        let stop = plan.question.iter().map(|question| {
+            format!("the run would stop without {}", questions::in_one_line(question))
+        });
+        plan.warning.iter().cloned().chain(stop).for_each(|text| file.warnings.add(&text));
+    }
     let mut preview = file.preview(has_effect).map_err(reported)?;
     let warnings = print_warnings(&file.warnings, 0);
     if let Some(effect) = &mut preview.effect
@@ -100,6 +117,9 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
     }
     if json {
         let mut body = json!({ "lines": preview.lines, "effect": preview.effect });
+        if let Some(plan) = &plan {
+            body["snapshot"] = json!(plan.changes);
+        }
         if let Some(proposal) = &file.proposal {
             body["kind"] = json!(proposal.kind);
             body["layout"] = proposal.layout.into();
@@ -116,6 +136,7 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
     preview.lines.retain(|line| line.get("message").is_some() || file.questions().is_empty());
     let mut text = rows(&preview.lines)?;
     text.extend(preview.effect.as_ref().map(effect::text));
+    text.extend(plan.map(|plan| snapshot::text(&plan.changes, None)));
     for question in file.questions() {
         text.push_str(&format!("\nmissing: {}", questions::listed(question)));
     }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use acquaint_import::snapshot::{Missing, SnapshotName};
 use acquaint_import::{Assignment, Dates, Decimal, Formats, Kind, Settings, time_zone};
 use clap::Args;
 use jiff::tz::TimeZone;
@@ -15,10 +16,18 @@ pub(super) struct Reading {
     /// doubt about a person, a consent or money is a question, or without a terminal an error
     #[arg(long)]
     auto: bool,
-    /// Kind of the table, which implies --auto: contacts, orders, items, payments, tickets, answers
-    /// or events; by default its columns decide
+    /// Kind of the table, which implies --auto: contacts, orders, items, payments, tickets,
+    /// answers, subscriptions, conversations, mailings or events; by default its columns decide
     #[arg(long)]
     kind: Option<Kind>,
+    /// Keep a repeated list of contacts in step: send what has changed since the last run of this
+    /// name, and clear the traits of missing rows. Needs the scope profiles:read
+    #[arg(long, value_name = "NAME")]
+    snapshot: Option<SnapshotName>,
+    /// Snapshot: clear or keep the traits of missing rows; by default clear, but stop if most
+    /// rows are missing
+    #[arg(long, value_name = "ACTION", requires = "snapshot")]
+    missing: Option<Missing>,
     /// Format of the file; by default CSV for names with .csv or .tsv, mail for .eml or .mbox,
     /// otherwise NDJSON
     #[arg(long, value_enum)]
@@ -100,6 +109,8 @@ impl Reading {
             header_line: self.header_line,
             delimiter: self.delimiter,
             company: self.company.clone(),
+            snapshot: self.snapshot.clone(),
+            missing: self.missing,
             is_upload: false,
             map: self.map.clone(),
             constants: self.constants.clone(),

@@ -3,7 +3,7 @@
 use acquaint_api::tracking::Note;
 use acquaint_import::{Restored, Summary};
 
-use super::undo;
+use super::{snapshot, undo};
 use crate::terminal::{self, counted, grouped};
 
 /// Prints the outcome of all lines.
@@ -24,6 +24,9 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
         grouped(summary.duplicate),
         grouped(summary.rejected),
     );
+    if let Some(changes) = &summary.snapshot {
+        text.push_str(&snapshot::text(changes, summary.removed.as_ref()));
+    }
     if summary.retried > 0 {
         let lines = counted(summary.retried, "line");
         text.push_str(&format!("{lines} retried: already stored when a request was repeated\n"));

@@ -74,6 +74,7 @@ pub(crate) enum Screen {
 pub(crate) enum ImportStep {
     Choose,
     Upload,
+    Runs,
     ConfirmUndo,
     Undo,
     Refusals,
@@ -148,6 +149,7 @@ impl Route {
             (true, ["try"]) => Self::Screen(Screen::Send),
             (false, ["import"]) => Self::Import(ImportStep::Choose),
             (true, ["import"] | ["import", "rejected.csv"]) => Self::Import(ImportStep::Upload),
+            (false, ["import", "runs"]) => Self::Import(ImportStep::Runs),
             (false, ["import", "undo"]) => Self::Import(ImportStep::ConfirmUndo),
             (true, ["import", "undo"]) => Self::Import(ImportStep::Undo),
             (false, ["import", "refusals"]) => Self::Import(ImportStep::Refusals),
@@ -188,6 +190,7 @@ impl Route {
             Self::Screen(Screen::Doctor)
             | Self::MembersFile(_)
             | Self::MeasureFile
+            | Self::Import(ImportStep::Runs)
             | Self::SubjectFile(..) => Cost::Scan,
             Self::Screen(Screen::Follow) => Cost::Wait,
             Self::Import(ImportStep::Upload) => Cost::Upload,

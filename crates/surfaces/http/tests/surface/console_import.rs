@@ -149,3 +149,39 @@ async fn a_value_that_is_lost_as_a_duplicate_is_named() {
         assert_eq!(end.text.contains("now has another value"), is_lost, "{end:?}");
     }
 }
+
+#[tokio::test]
+async fn an_upload_can_be_a_snapshot_and_any_browser_lists_its_run() {
+    let surface = Surface::open().await;
+    let field = |name: &str, value: &str| {
+        format!("--edge\r\nContent-Disposition: form-data; name={name}\r\n\r\n{value}\r\n")
+    };
+    let press = async |page: &str, file: &str, button: &str| {
+        surface.send(request(OWN, field("setting7", "members") + &form(page, file, button))).await
+    };
+    let list = |plan: &str, rows: usize| {
+        let others = (1..rows).map(|row| format!("p{row}@shop.example,basic\n"));
+        format!("email,membership\nada@shop.example,{plan}\n{}", String::from_iter(others))
+    };
+    for (plan, rows, [accepted, unchanged, cleared]) in
+        [("active", 700, [700, 0, 0]), ("paused", 700, [1, 699, 0]), ("active", 699, [1, 698, 1])]
+    {
+        let file = list(plan, rows);
+        let start = press(&press("", &file, "").await.text, &file, "start").await;
+        let end = progress(&press(&start.text, &file, "continue").await);
+        let counts = json!([end["accepted"], end["unchanged"], end["removed"]["traitsCleared"]]);
+        assert_eq!(
+            (counts, &end["is_complete"]),
+            (json!([accepted, unchanged, cleared]), &json!(true))
+        );
+        let ada = surface.ask("GET /v1/profiles/email:ada@shop.example", TOKEN, "").await;
+        assert!(ada.text.contains(plan), "{ada:?}");
+    }
+    let short = press("", &list("active", 3), "").await;
+    assert!(short.text.contains("lacks 696 of the 699 rows"), "{short:?}");
+
+    let cookie = format!("acquaint_console=token={OWN}");
+    let runs = Request::get("/console/import/runs").header("cookie", cookie).body(Body::empty());
+    let runs = surface.send(runs.unwrap()).await;
+    assert_eq!(runs.text.matches("/console/import/undo?run=").count(), 3, "{runs:?}");
+}

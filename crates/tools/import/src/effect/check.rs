@@ -6,7 +6,7 @@ use acquaint_api::experience::SegmentRequest;
 use acquaint_api::{ReadOptions, Service};
 use serde_json::json;
 
-use super::Tally;
+use super::{Tally, targets};
 use crate::error::Error;
 use crate::file::File;
 use crate::proposal::{MAILING, Proposal, Question};
@@ -17,9 +17,20 @@ const MESSAGES_MAX: usize = 200;
 const SAMPLED_MAX: usize = 8;
 
 impl File {
+    /// Compares the guesses with the workspace, which can add questions and warnings.
+    pub async fn check(&mut self, service: &impl Service) -> Result<(), Error> {
+        if self.questions().is_empty() {
+            self.check_guesses(service).await?;
+        }
+        if let Some(proposal) = &mut self.proposal {
+            targets::compare(proposal, service, &self.warnings).await;
+        }
+        Ok(())
+    }
+
     /// Adds a question if the guessed logins are those of other people, and a warning for each
     /// guessed purpose that the workspace does not use.
-    pub async fn check(&mut self, service: &impl Service) -> Result<(), Error> {
+    async fn check_guesses(&mut self, service: &impl Service) -> Result<(), Error> {
         let has_guess = |one: &Proposal| one.login.is_some() || !one.purposes.is_empty();
         if !self.proposal.as_ref().is_some_and(has_guess) {
             return Ok(());
@@ -38,6 +49,7 @@ impl File {
                 let purposes = proposal.purposes.keys().map(|one| format!("the purpose {one}"));
                 let guesses = Vec::from_iter(logins.chain(purposes)).join(" and ");
                 self.warnings.add(&format!("cannot compare {guesses} with the workspace: {error}"));
+                proposal.ids.clear();
                 return Ok(());
             }
         };

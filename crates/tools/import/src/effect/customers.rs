@@ -46,6 +46,9 @@ pub struct Comparison {
     pub unchanged: u64,
     /// Those whose identifiers join several profiles.
     pub joined: u64,
+    /// The lines whose customer has a profile.
+    #[serde(rename = "linesFound")]
+    pub lines_found: u64,
     /// Those whose login and email address belong to one profile.
     #[serde(skip)]
     pub(super) confirmed: u64,
@@ -72,6 +75,7 @@ struct Person {
     /// The hashes of traits and consents with their values.
     facts: BTreeSet<u64>,
     has_events: bool,
+    lines: u64,
 }
 
 /// The identifiers of a message, the login first. One without a user or anonymous id has none.
@@ -107,6 +111,7 @@ impl People {
         keys: Vec<Identifier>,
         message: &Value,
         decisions: &[(&str, bool)],
+        is_line: bool,
     ) {
         let traits = message["traits"].as_object().into_iter().flatten();
         let consents = decisions.iter().map(|(purpose, granted)| consent(purpose, *granted));
@@ -114,7 +119,8 @@ impl People {
         let has_events = message["type"] != "identify" && message["event"] != "Consent Updated";
         let known: Vec<usize> =
             keys.iter().filter_map(|key| self.by_key.get(key).copied()).collect();
-        let (mut person, mut place) = (Person { keys, facts, has_events }, None);
+        let mut person = Person { keys, facts, has_events, lines: is_line.into() };
+        let mut place = None;
         for index in known {
             let logins = login(&person.keys).zip(login(&self.all[index].keys));
             if logins.is_none_or(|(own, other)| own == other) {
@@ -185,6 +191,7 @@ impl Person {
         self.facts
             .extend(other.facts.into_iter().take(TRAITS_MAX.saturating_sub(self.facts.len())));
         self.has_events |= other.has_events;
+        self.lines += other.lines;
         self
     }
 
@@ -214,6 +221,7 @@ impl Comparison {
             }
         }
         let has_new_key = answers.iter().any(|one| is_unknown(one) && !is_of(one, "anonymous_id"));
+        self.lines_found += if profiles.is_empty() { 0 } else { person.lines };
         match Vec::from_iter(profiles.into_values())[..] {
             [] => self.new += 1,
             [profile] if !has_new_key && person.is_in(profile) => self.unchanged += 1,
@@ -239,7 +247,7 @@ impl Comparison {
     }
 }
 
-fn has(profile: &ProfileBody, namespace: &str) -> bool {
+pub(super) fn has(profile: &ProfileBody, namespace: &str) -> bool {
     profile.identifiers.iter().flatten().any(|one| one.namespace == namespace)
 }
 

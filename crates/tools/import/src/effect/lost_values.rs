@@ -82,8 +82,7 @@ impl LostValues {
             };
             format!(
                 "line {line} was imported before and changes nothing, though its customer now has \
-                 another value of `{name}`{more}; a column with the day of the export makes the \
-                 rows of each file new"
+                 another value of `{name}`{more}; a snapshot keeps a repeated list in step"
             )
         });
         let unknown = self.obstacle.iter().map(|reason| {

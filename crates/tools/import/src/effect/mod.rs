@@ -5,6 +5,7 @@ mod check;
 mod customers;
 mod lost_values;
 mod money;
+mod targets;
 
 use std::collections::BTreeMap;
 
@@ -119,7 +120,7 @@ impl Tally {
             sum.granted += u64::from(*granted);
             sum.refused += u64::from(!granted);
         }
-        effect.people.add(keys, message, &decisions);
+        effect.people.add(keys, message, &decisions, !entry.is_further);
     }
 
     pub(crate) fn finish(self) -> Effect {

@@ -124,10 +124,16 @@ impl Mapping<'_> {
                            'event=Order Completed' missing?";
             return Err(Error::Invalid(message.to_owned()));
         }
-        if has("ticket") && !is_events {
-            let message =
-                "ticket.<name> needs an event: is --constant 'event=Ticket Opened' missing?";
-            return Err(Error::Invalid(message.to_owned()));
+        for (root, event) in [
+            ("ticket", "Ticket Opened"),
+            ("subscription", "Subscription Started"),
+            ("mailing", "Email Sent"),
+        ] {
+            if has(root) && !is_events {
+                let message =
+                    format!("{root}.<name> needs an event: is --constant 'event={event}' missing?");
+                return Err(Error::Invalid(message));
+            }
         }
         if has("account") && (is_events || !has("groupId")) {
             let message = "account.<name> needs a table of contacts with a column for groupId";

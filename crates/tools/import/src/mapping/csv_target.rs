@@ -120,7 +120,9 @@ impl FromStr for Target {
             ["channel"] => (at(&["context", "channel"]), Kind::Text),
             ["timestamp"]
             | ["order", "cancelled" | "shipped" | "delivered"]
-            | ["ticket", "replied" | "solved" | "updated"] => (at(&parts), Kind::Time),
+            | ["ticket", "replied" | "solved" | "updated"]
+            | ["subscription", "cancelled" | "ended" | "updated"] => (at(&parts), Kind::Time),
+            ["mailing", "bounced" | "opened" | "clicked"] => (at(&parts), Kind::Bool),
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
             ["item", "price" | "quantity" | "total"]
             | ["order", "refunded"]
@@ -131,6 +133,7 @@ impl FromStr for Target {
             ["traits" | "properties" | "context" | "item" | "account", _, ..]
             | ["order", "status" | "outcome"]
             | ["phone", "country"]
+            | ["subscription", "status" | "reason"]
             | ["ticket", "status" | "reply_duration"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),
             ["vendor", system] => (Destination::Vendor(system.into()), Kind::Text),

@@ -20,18 +20,27 @@ pub enum Kind {
     Tickets,
     /// Answers to surveys, and reviews.
     Answers,
+    /// Subscriptions, each with its start, its plan and its end.
+    Subscriptions,
+    /// The messages of chats, or whole conversations.
+    Conversations,
+    /// The events of a mailer, such as opens and opt-outs.
+    Mailings,
     /// Any other events.
     Events,
 }
 
 impl Kind {
-    const ALL: [Self; 7] = [
+    const ALL: [Self; 10] = [
         Self::Contacts,
         Self::Orders,
         Self::Items,
         Self::Payments,
         Self::Tickets,
         Self::Answers,
+        Self::Subscriptions,
+        Self::Conversations,
+        Self::Mailings,
         Self::Events,
     ];
 
@@ -44,6 +53,9 @@ impl Kind {
             Self::Payments => "payments",
             Self::Tickets => "tickets",
             Self::Answers => "answers",
+            Self::Subscriptions => "subscriptions",
+            Self::Conversations => "conversations",
+            Self::Mailings => "mailings",
             Self::Events => "events",
         }
     }
@@ -57,6 +69,9 @@ impl Kind {
             Self::Payments => "a row is a payment, which counts as an order",
             Self::Tickets => "a row is a ticket",
             Self::Answers => "a row is a review, or an answer to a survey",
+            Self::Subscriptions => "a row is a subscription",
+            Self::Conversations => "a row is a message in a chat, or a whole conversation",
+            Self::Mailings => "a row is a sent mail, or a reaction to one",
             Self::Events => "a row is an event",
         }
     }

@@ -35,11 +35,14 @@ pub(crate) struct Sign {
     pub(crate) kinds: Vec<Kind>,
     #[serde(default)]
     when: Vec<Names>,
+    unless: Option<Names>,
     numbers: Option<Names>,
     #[serde(default)]
     is_dated: bool,
     #[serde(default)]
     repeats: bool,
+    #[serde(default)]
+    has_amounts: bool,
 }
 
 /// The properties of the rows of a table that signs ask for.
@@ -47,6 +50,7 @@ pub(crate) struct Sign {
 pub(crate) struct Evidence {
     pub(crate) is_dated: bool,
     pub(crate) repeats: bool,
+    pub(crate) has_amounts: bool,
 }
 
 impl Sign {
@@ -62,9 +66,11 @@ impl Sign {
         };
         CATALOGUE.sign.iter().find(|sign| {
             sign.when.iter().all(|list| list.is_in(names))
+                && !sign.unless.as_ref().is_some_and(|list| list.is_in(names))
                 && sign.numbers.as_ref().is_none_or(is_numeric)
                 && (evidence.is_dated || !sign.is_dated)
                 && (evidence.repeats || !sign.repeats)
+                && (evidence.has_amounts || !sign.has_amounts)
         })
     }
 }
@@ -92,7 +98,7 @@ pub(crate) struct Layout {
 #[derive(Deserialize)]
 pub(super) struct Vendor {
     pub(super) system: String,
-    pub(super) column: String,
+    pub(super) column: Names,
 }
 
 /// A consent that the name of a file shows.
@@ -118,6 +124,11 @@ impl Layout {
     /// The export of a system that has these compared names.
     pub(crate) fn system(names: &[String]) -> Option<&'static Self> {
         CATALOGUE.layout.iter().find(|layout| layout.is_system && layout.fits(names))
+    }
+
+    /// The systems whose exports give their customers a vendor id.
+    pub(crate) fn vendors() -> impl Iterator<Item = &'static str> {
+        CATALOGUE.layout.iter().filter_map(|layout| Some(layout.vendor.as_ref()?.system.as_str()))
     }
 
     fn fits(&self, names: &[String]) -> bool {
@@ -219,8 +230,9 @@ mod tests {
     #[test]
     fn every_target_of_a_layout_exists() {
         for target in super::CATALOGUE.layout.iter().flat_map(|layout| layout.columns.keys()) {
-            let is_special = ["-", "other", "created", "amount", "id", "customer", "score"]
-                .contains(&target.as_str());
+            let is_special =
+                ["-", "other", "created", "amount", "id", "customer", "score", "reaction"]
+                    .contains(&target.as_str());
             assert!(is_special || target.parse::<Target>().is_ok(), "{target}");
         }
     }

@@ -11,7 +11,7 @@ mod formats;
 mod kind;
 mod layouts;
 pub(crate) mod orders;
-pub(crate) mod tickets;
+pub(crate) mod steps;
 pub(crate) mod vendor_ids;
 mod words;
 
@@ -20,7 +20,7 @@ pub(crate) use columns::Columns;
 pub use csv_mapping::Assignment;
 pub(crate) use csv_mapping::Mapping;
 pub(crate) use csv_target::{Target, boolean};
-pub(crate) use draft::{Draft, Members};
+pub(crate) use draft::{Draft, Members, object};
 pub use formats::Formats;
 pub use kind::Kind;
 pub(crate) use layouts::{Evidence, Layout, Layouts, Sign};

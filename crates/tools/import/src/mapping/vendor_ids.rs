@@ -24,7 +24,11 @@ impl VendorColumn {
     pub(crate) fn of(columns: &Columns) -> Option<Self> {
         let names: Vec<String> = columns.names.iter().map(|name| comparable(name)).collect();
         let vendor = Layout::system(&names)?.vendor.as_ref()?;
-        let index = names.iter().position(|name| *name == vendor.column)?;
+        let ranked = names
+            .iter()
+            .zip(0..)
+            .filter_map(|(name, index)| Some((vendor.column.position(name)?, index)));
+        let (_, index): (usize, usize) = ranked.min()?;
         let is_wanted = columns.targets[index].as_ref()?.namespace() != Some(Namespaces::VENDOR_ID);
         is_wanted.then_some(Self { system: &vendor.system, index })
     }
@@ -35,7 +39,7 @@ impl VendorColumn {
 }
 
 /// The vendor id in a cell. A spreadsheet's `7.1E+12` is none: many customers would share it.
-pub(super) fn vendor_id(system: &str, cell: &str) -> Option<String> {
+pub(crate) fn vendor_id(system: &str, cell: &str) -> Option<String> {
     let id = cell.trim().trim_start_matches('\'');
     let is_rounded = id.contains('+') && id.starts_with(|c: char| c.is_ascii_digit());
     let is_id = !id.is_empty() && !is_missing(id) && !is_rounded;

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use acquaint_profile::reading::Side;
 use regex::Regex;
 use serde::Deserialize;
 
 use super::column_names::comparable;
 use super::orders::Outcome;
+use super::steps::subscriptions::State;
 
 pub(crate) static WORDS: LazyLock<Words> = LazyLock::new(|| {
     toml::from_str(include_str!("../../../../../config/import/words.toml"))
@@ -31,6 +33,9 @@ pub(crate) struct Words {
     pub(crate) names: List,
     outcomes: BTreeMap<Outcome, List>,
     pub(crate) tickets: Tickets,
+    pub(crate) plans: BTreeMap<State, List>,
+    sides: BTreeMap<String, List>,
+    mailings: BTreeMap<String, List>,
     pub(crate) surveys: BTreeMap<String, Pattern>,
     pub(crate) units: BTreeMap<String, Pattern>,
     pub(crate) patterns: Patterns,
@@ -46,6 +51,18 @@ impl Words {
             (Outcome::Refunded, &self.refunded),
         ];
         lists.into_iter().find(|(_, list)| list.has(text)).map(|(outcome, _)| outcome)
+    }
+
+    /// The side of a conversation that a value names.
+    pub(crate) fn side(&self, text: &str) -> Option<Side> {
+        let further = || self.sides.iter().find(|(_, list)| list.has(text));
+        Side::parse(text).or_else(|| Side::parse(further()?.0))
+    }
+
+    /// The event of a mailer that a value such as `open` or `Opened Email` names.
+    pub(crate) fn mailing(&self, text: &str) -> Option<&str> {
+        let word = self.patterns.mail.removed(text);
+        self.mailings.iter().find(|(_, list)| list.has(&word)).map(|(event, _)| event.as_str())
     }
 
     /// The outcome of any known status.
@@ -92,6 +109,8 @@ pub(crate) struct Patterns {
     pub(crate) filler: Pattern,
     pub(crate) total: Pattern,
     pub(crate) footer: Pattern,
+    pub(crate) mail: Pattern,
+    pub(crate) churn: Pattern,
 }
 
 /// Words with spaces between them.

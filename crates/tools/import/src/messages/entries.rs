@@ -11,6 +11,7 @@ use super::contact_id::ContactIds;
 use super::entry::{Entry, Reject};
 use super::float_ids;
 use super::message_id::MessageIds;
+use crate::mapping::steps::tickets;
 use crate::mapping::{Draft, Members, vendor_ids};
 
 /// The remarks on one line that are reported.
@@ -52,7 +53,7 @@ impl Entries {
         remarks.truncate(REMARKS_MAX);
         self.ready.push_back(Ok(Entry { remarks, ..Entry::new(line, json) }));
         for mut event in further {
-            let content = serde_json::to_string(&event)?;
+            let content = tickets::content_of(&event)?;
             self.message_ids.ensure(&mut event, &content)?;
             if has_cells {
                 self.mend_ids(&mut event);

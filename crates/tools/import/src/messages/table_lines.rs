@@ -8,7 +8,7 @@ use super::entries::Entries;
 use super::entry::Reject;
 use crate::error::Error;
 use crate::mapping::vendor_ids::VendorColumn;
-use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, tickets};
+use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, steps};
 use crate::tables::kept_rows::KeptRows;
 use crate::tables::{OrderRows, Table};
 use crate::text::Row;
@@ -115,7 +115,7 @@ impl TableLines {
             }
         };
         draft.has_cells = !self.table.is_members;
-        tickets::add_steps(&mut draft).map_err(invalid)?;
+        steps::add_all(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
         accounts::add_membership(&mut draft);
         if let Some(vendor) = &self.vendor {

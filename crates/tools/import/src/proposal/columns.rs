@@ -10,7 +10,7 @@ use crate::settings::Flag;
 use crate::values::cells;
 
 /// The names in layouts whose target depends on other columns.
-const ROLES: [&str; 5] = ["amount", "created", "customer", "id", "score"];
+const ROLES: [&str; 6] = ["amount", "created", "customer", "id", "reaction", "score"];
 
 impl<'a> Planner<'a> {
     pub(super) fn map_columns(&mut self, file: &str) {
@@ -34,6 +34,9 @@ impl<'a> Planner<'a> {
             Kind::Orders | Kind::Items | Kind::Payments => self.map_orders(),
             Kind::Tickets => self.map_tickets(),
             Kind::Answers => self.map_answers(),
+            Kind::Subscriptions => self.map_subscriptions(),
+            Kind::Conversations => self.map_conversations(),
+            Kind::Mailings => self.map_mailings(),
             Kind::Events => self.map_events(),
         }
         self.map_people();
@@ -97,6 +100,9 @@ impl<'a> Planner<'a> {
         }
         let mut dated = self.unmapped();
         dated.retain(|(_, column)| column.has_dates());
+        if let Some(earliest) = self.earliest_time().filter(|_| self.kind != Kind::Tickets) {
+            dated = vec![earliest];
+        }
         let rows = self.kind.name();
         match dated[..] {
             [] => self.warnings.add(&format!(
@@ -161,15 +167,19 @@ impl<'a> Planner<'a> {
 
     /// The flag that keeps a column under a name that has no meaning.
     pub(super) fn as_plain(&self, column: &Column) -> Flag {
-        map(column, &format!("{}.file_{}{}", self.rest(), member(&column.name), column.kind()))
+        map(column, &self.plain_target(column))
+    }
+
+    pub(super) fn plain_target(&self, column: &Column) -> String {
+        format!("{}.file_{}{}", self.rest(), member(&column.name), column.kind())
     }
 
     /// Gives a column the target of its name, if its values fit.
     fn map_known(&mut self, index: usize, target: &str) {
         let column = &self.sample.columns[index];
         let is_undated = || column.values().next().is_some() && !column.values().any(is_date);
-        let is_step =
-            target.starts_with("ticket.") && target.parse().is_ok_and(|one| Target::is_time(&one));
+        let is_step = (target.starts_with("ticket.") || target.starts_with("subscription."))
+            && target.parse().is_ok_and(|one| Target::is_time(&one));
         let is_first_name = WORDS.names.has(&column.name);
         let is_bare_name = is_first_name || member(&column.name) == "name";
         let target = match target {

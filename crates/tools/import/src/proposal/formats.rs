@@ -203,13 +203,16 @@ impl<'a> Planner<'a> {
                 .any(|id| self.has(id));
         let has_clock =
             |column: &Column| column.values().filter(is_local).any(|one| one.contains(':'));
-        if !is_repeatable && self.column("timestamp").is_some_and(has_clock) {
+        // Some hours change neither the order of a chat nor the plan of a customer.
+        let is_harmless = matches!(self.kind, Kind::Conversations | Kind::Subscriptions);
+        if !is_repeatable && !is_harmless && self.column("timestamp").is_some_and(has_clock) {
             let question = Question::new(reason).or("UTC", [("--timezone", "UTC".to_owned())]);
             self.questions.push(question.or_text("--timezone", "", "ZONE"));
             return false;
         }
+        let advice = if is_harmless { "; undo this import before one in another zone" } else { "" };
         self.warnings.add(&format!(
-            "UTC is assumed without --timezone, for example --timezone Europe/Berlin: {reason}"
+            "UTC is assumed without --timezone, for example --timezone Europe/Berlin: {reason}{advice}"
         ));
         self.formats.dates.zone = Some(TimeZone::UTC);
         columns.iter().any(|(_, _, target)| !target.is_free())

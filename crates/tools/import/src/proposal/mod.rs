@@ -37,6 +37,7 @@ use crate::warnings::{Warnings, excerpt};
 pub(crate) use consents::MAILING;
 pub use question::{Choice, Question};
 pub(crate) use sample::{SAMPLE_BYTES, Sample};
+pub(crate) use shapes::IdColumn;
 
 const MESSAGE_TYPES: [&str; 6] = ["identify", "track", "page", "screen", "group", "alias"];
 
@@ -59,6 +60,10 @@ pub struct Proposal {
     pub questions: Vec<Question>,
     /// The column that is taken for the login, if an email address can confirm it.
     pub(crate) login: Option<String>,
+    /// The columns that can have the ids of stored customers.
+    pub(crate) ids: Vec<IdColumn>,
+    /// Whether the first question is which column identifies the customer.
+    pub(crate) lacks_identifier: bool,
     /// The guessed purposes, each with its origin.
     pub(crate) purposes: BTreeMap<String, String>,
 }
@@ -162,6 +167,7 @@ impl Proposal {
         if let Some(question) = of_kind {
             // The other questions depend on its answer.
             (proposal.kind, proposal.questions) = (None, vec![question]);
+            proposal.ids.clear();
         }
         proposal
     }
@@ -293,6 +299,7 @@ impl<'a> Planner<'a> {
         let login = self.guessed("userId").filter(|_| self.has("traits.email"));
         let (login, purposes) =
             (login.map(|column| column.key.clone()), self.guessed_purposes(given));
+        let (ids, lacks_identifier) = (self.id_columns(), !self.has_any(Target::is_identifier));
         let mapped = self.sample.columns.iter().zip(&self.targets).map(MappedColumn::new).collect();
         let columns = self.sample.columns.iter().zip(self.targets).zip(self.is_given);
         let new = columns.filter_map(|((column, target), is_given)| {
@@ -308,6 +315,8 @@ impl<'a> Planner<'a> {
             formats,
             questions,
             login,
+            ids,
+            lacks_identifier,
             purposes,
         }
     }

@@ -147,7 +147,7 @@ impl<'a> Planner<'a> {
     /// Refunds with positive amounts show only by their ids.
     fn check_credit_notes(&mut self) {
         let (patterns, columns) = (&WORDS.patterns, &self.sample.columns);
-        let rows = columns.iter().map(|column| column.cells.len()).max().unwrap_or_default();
+        let rows = self.sample.rows();
         let is_of_refunds =
             |one: &&Column| patterns.refund_id.is_in(&one.name) && 2 * one.cells.len() > rows;
         if let Some(ids) = columns.iter().find(is_of_refunds).filter(|_| !self.has("event")) {

@@ -217,12 +217,12 @@ impl<'a> Planner<'a> {
         let (addresses, mut logins): (Vec<_>, Vec<_>) =
             free.partition(|(_, column)| column.mostly(is_address));
         // Without a known name, the shape shows the ids. That of an order or a ticket is no login.
-        let by_shape =
-            self.kind == Kind::Contacts && !logins.iter().any(|(_, column)| is_candidate(column));
+        let by_shape = !logins.iter().any(|(_, column)| is_candidate(column));
         logins.retain(|(_, column)| match by_shape {
-            true => {
+            true if self.kind == Kind::Contacts => {
                 column.has_row_ids() || column.has_ids() && WORDS.patterns.id.is_in(&column.name)
             }
+            true => column.has_ids() && self.layouts.known(&column.name).is_none(),
             false => is_candidate(column),
         });
         if logins.is_empty() && addresses.is_empty() {
@@ -232,12 +232,16 @@ impl<'a> Planner<'a> {
                 self.sample.header_line
             ));
         }
-        Question::new(
+        let question = Question::new(
             "no column is certain to be an identifier of the customer; rows with a userId join \
              the customer who has this login",
         )
         .or_columns(&addresses, "traits.email")
-        .or_columns(&logins, "userId")
+        .or_columns(&logins, "userId");
+        match logins.first() {
+            Some((_, column)) => question.or_vendor_id(column),
+            None => question,
+        }
     }
 }
 

@@ -97,6 +97,17 @@ impl Question {
         self
     }
 
+    /// Adds the choice of an id that is no login, in a system that the user names.
+    pub(super) fn or_vendor_id(mut self, column: &Column) -> Self {
+        self.choices.push(Choice {
+            label: format!("`{}` is the id in another system, whose name you type", column.name),
+            flags: vec![map(column, "vendor.")],
+            blank: Some("SYSTEM"),
+            value: None,
+        });
+        self
+    }
+
     /// Adds a choice whose flag the user completes.
     pub(crate) fn or_text(mut self, flag: &'static str, start: &str, blank: &'static str) -> Self {
         let label = "another one, which you type".to_owned();

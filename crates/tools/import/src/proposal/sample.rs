@@ -132,6 +132,11 @@ impl Sample {
         self.columns.iter().map(|column| comparable(&column.name)).collect()
     }
 
+    /// The number of rows, by the fullest column.
+    pub(super) fn rows(&self) -> usize {
+        self.columns.iter().map(|column| column.cells.len()).max().unwrap_or_default()
+    }
+
     pub(super) fn has_dates(&self) -> bool {
         self.columns.iter().any(Column::has_dates)
     }

@@ -141,24 +141,20 @@ impl<'a> Planner<'a> {
         unknown: &[&str],
         ask: impl Fn(&str) -> Question,
     ) {
-        let with_skip = |value: &str| ask(value).or("leave such rows out", [skip(column, value)]);
-        let question = match unknown {
-            [] => return,
-            [value] => with_skip(value),
-            _ if unknown.len() <= UNKNOWN_MAX => {
-                let listed = Vec::from_iter(unknown.iter().map(|one| excerpt(one))).join("`, `");
-                let reason = format!("the meanings of `{listed}` in `{}` are unknown", column.name);
-                let add = |all: Question, value: &&str| all.or_value(value, with_skip(value));
-                unknown.iter().fold(Question::new(reason), add)
-            }
-            _ => Question::new(format!(
-                "`{}` has {} unknown values, which --value can translate",
-                column.name,
-                unknown.len()
-            )),
-        };
-        self.questions
-            .push(question.or("no value of the column has an effect", [self.as_plain(column)]));
+        if let Some(question) = question_on_values(column, unknown, ask) {
+            let plain = [self.as_plain(column)];
+            self.questions.push(question.or("no value of the column has an effect", plain));
+        }
+    }
+
+    /// The same for a column that a row cannot do without.
+    pub(super) fn ask_for_each_value(
+        &mut self,
+        column: &Column,
+        unknown: &[&str],
+        ask: impl Fn(&str) -> Question,
+    ) {
+        self.questions.extend(question_on_values(column, unknown, ask));
     }
 
     fn ask_for_items(&mut self, column: &Column) {
@@ -168,6 +164,29 @@ impl<'a> Planner<'a> {
             self.questions.push(items_question(column, &losses));
         }
     }
+}
+
+fn question_on_values(
+    column: &Column,
+    unknown: &[&str],
+    ask: impl Fn(&str) -> Question,
+) -> Option<Question> {
+    let with_skip = |value: &str| ask(value).or("leave such rows out", [skip(column, value)]);
+    Some(match unknown {
+        [] => return None,
+        [value] => with_skip(value),
+        _ if unknown.len() <= UNKNOWN_MAX => {
+            let listed = Vec::from_iter(unknown.iter().map(|one| excerpt(one))).join("`, `");
+            let reason = format!("the meanings of `{listed}` in `{}` are unknown", column.name);
+            let add = |all: Question, value: &&str| all.or_value(value, with_skip(value));
+            unknown.iter().fold(Question::new(reason), add)
+        }
+        _ => Question::new(format!(
+            "`{}` has {} unknown values, which --value can translate",
+            column.name,
+            unknown.len()
+        )),
+    })
 }
 
 /// As a status, a word such as `chargeback` can describe the order or be the row of its refund.

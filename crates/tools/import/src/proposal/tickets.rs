@@ -3,6 +3,7 @@
 use super::Planner;
 use super::question::{Question, map, translation};
 use super::sample::{is_date, number};
+use super::shapes::SOON;
 use super::statuses::unknown_question;
 use crate::mapping::{WORDS, boolean, comparable};
 use crate::values::cells::clock_seconds;
@@ -54,32 +55,37 @@ impl Planner<'_> {
         }
     }
 
-    /// A node takes the end of a ticket without a reply for its first response.
-    fn warn_of_unknown_reply(&self, has_end: bool) {
-        const EFFECT: &str = "count their solution as the first response";
-        if !has_end && !self.has("ticket.updated") {
-            return;
+    fn map_unnamed_parts(&mut self, ends: &[&str]) {
+        if !self.has("properties.ticket_id") {
+            self.map_row_id("properties.ticket_id", "the id of the ticket");
         }
-        match REPLIES.iter().find_map(|target| self.column(target)) {
-            Some(column) => self.warn_of_gap(column, EFFECT),
-            None => self.warnings.add(&format!(
-                "the tickets have no first reply, and {EFFECT}: map a column to ticket.replied or \
-                 ticket.reply_minutes"
-            )),
+        if !self.has("ticket.status") {
+            let is_known = |one: &str| WORDS.tickets.open.has(one) || WORDS.tickets.solved.has(one);
+            self.map_status("ticket.status", is_known);
         }
+        if !self.has("properties.subject") && !self.has("properties.text") {
+            self.map_longest_text("properties.text", "the request");
+        }
+        self.map_period(ends, Some(SOON));
     }
 
     pub(super) fn map_tickets(&mut self) {
         self.constant("event", "Ticket Opened");
+        let ends = ["ticket.solved", "ticket.minutes", "ticket.hours", "ticket.days"];
+        self.map_unnamed_parts(&ends);
         if !self.has("properties.ticket_id") && self.has("ticket.") {
             let mut ids = self.unmapped();
             ids.retain(|(_, column)| column.is_unique());
             let question = Question::new("an id of the tickets: --map it to properties.ticket_id");
             self.questions.push(question.or_columns(&ids, "properties.ticket_id"));
         }
-        let ends = ["ticket.solved", "ticket.minutes", "ticket.hours", "ticket.days"];
         let has_end = ends.iter().any(|target| self.has(target));
-        self.warn_of_unknown_reply(has_end);
+        if has_end && !REPLIES.iter().any(|target| self.has(target)) {
+            self.warnings.add(
+                "the first response of solved tickets is unknown: map a column to ticket.replied \
+                 or ticket.reply_minutes",
+            );
+        }
         let Some(status) = self.column("ticket.status") else {
             if !has_end && !self.has("ticket.status") {
                 self.warnings

@@ -335,6 +335,13 @@ fn find_header(rows: &VecDeque<Row>, mapping: &Mapping<'_>) -> (usize, usize) {
         let has_contact = has_address || names.iter().any(|name| has_calling_code(name));
         let has_value = has_contact || names.iter().any(|name| name.starts_with(char::is_numeric));
         let known = known.count().saturating_sub(usize::from(has_value && !is_wide || has_contact));
+        // Below a full row of names, a value such as the state `ID` or the channel `Email` makes
+        // no header of a row with numbers.
+        let numbers = filled(row).filter(|cell| cell.starts_with(char::is_numeric)).count();
+        let is_below_names = best_score.1 && filled(&rows[best]).count() >= filled(row).count();
+        if is_below_names && known <= 2 && 5 * numbers >= filled(row).count() {
+            continue;
+        }
         // An unreadable header must be reported, and not be taken for a title.
         let score = (known, is_wide && !has_value || row.cells.is_err() && index == 0);
         if score > best_score {

@@ -2,11 +2,14 @@
 
 mod batches;
 mod rejects;
+mod retries;
 mod sender;
 mod summary;
 
 pub(crate) use batches::Batch;
 pub use rejects::Rejects;
+pub use retries::with_retries;
+pub(crate) use retries::with_service_retries;
 pub(crate) use sender::{Answered, Outcomes, count};
-pub use sender::{Options, load, with_retries};
+pub use sender::{Options, load};
 pub use summary::Summary;

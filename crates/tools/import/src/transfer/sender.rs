@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::io;
 use std::pin::pin;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use acquaint_api::imports::{ImportReport, ImportRun};
 use acquaint_api::tracking::{Note, RejectReason, Verdict, VerdictKind};
@@ -12,15 +12,10 @@ use futures::StreamExt;
 
 use super::batches::{Batch, gather};
 use super::rejects::Rejects;
+use super::retries::with_retries;
 use super::summary::Summary;
 use crate::error::Error;
 use crate::messages::{Entry, Exported, Item, Reject};
-
-/// The first delay of a retry; each further one doubles it.
-const BACK_OFF_MIN: Duration = Duration::from_millis(250);
-const BACK_OFF_MAX: Duration = Duration::from_secs(10);
-/// The longest delay that a node can request.
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(60);
 
 const OF_IDENTIFIERS: [RejectReason; 3] = [
     RejectReason::MissingIdentifier,
@@ -126,35 +121,6 @@ async fn send(client: &Client, batch: Batch, options: &Options) -> Result<Answer
     let call = || client.send_in_run(options.run, messages.clone());
     let (report, retries) = with_retries(options.retries_max, call).await?;
     Ok(Answered { batch, report: Some(report), retries })
-}
-
-/// Repeats a call while its outcome is unknown. Returns the number of retries, too.
-pub async fn with_retries<T, Call: Future<Output = Result<T, ClientError>>>(
-    retries_max: u32,
-    // With `AsyncFn`, the compiler cannot prove that the future of an import is `Send`.
-    call: impl Fn() -> Call,
-) -> Result<(T, u64), ClientError> {
-    let mut retries = 0;
-    loop {
-        match call().await {
-            Ok(response) => return Ok((response, retries.into())),
-            Err(error) if error.is_retryable() && retries < retries_max => {
-                let wait = back_off(retries, error.retry_after());
-                retries += 1;
-                tokio::time::sleep(wait).await;
-            }
-            Err(error) => return Err(error),
-        }
-    }
-}
-
-/// The delay before a retry: the one that the node requests, or an exponential back-off.
-fn back_off(retries: u32, requested: Option<Duration>) -> Duration {
-    let doubled = BACK_OFF_MIN.saturating_mul(1 << retries.min(16));
-    match requested {
-        Some(requested) => requested.clamp(BACK_OFF_MIN, RETRY_AFTER_MAX),
-        None => doubled.min(BACK_OFF_MAX),
-    }
 }
 
 /// The verdict with a note on the values that the import itself has left out.
@@ -317,15 +283,6 @@ mod tests {
             let exported = lines.exported();
             load(&client, lines, &exported, &Options::default(), rejects, drop).await
         });
-    }
-
-    #[test]
-    fn delays_grow_and_are_bounded() {
-        assert_eq!(back_off(0, None), Duration::from_millis(250));
-        assert_eq!(back_off(2, None), Duration::from_secs(1));
-        assert_eq!(back_off(60, None), BACK_OFF_MAX);
-        assert_eq!(back_off(0, Some(Duration::from_secs(5))), Duration::from_secs(5));
-        assert_eq!(back_off(0, Some(Duration::from_secs(500))), RETRY_AFTER_MAX);
     }
 
     #[test]

@@ -9,6 +9,7 @@ use acquaint_api::tracking::Note;
 use crate::effect::LostValues;
 use crate::mapping::Kind;
 use crate::messages::Restored;
+use crate::snapshot::{Changes, Removed};
 
 /// The outcome of all lines.
 #[derive(Debug, Default, serde::Serialize)]
@@ -38,6 +39,12 @@ pub struct Summary {
     /// The other parts of the file, if it is an export.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restored: Option<Restored>,
+    /// The rows of a snapshot, by what its last run had of them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<Changes>,
+    /// The outcome for its missing rows and emptied cells.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub removed: Option<Removed>,
     /// Lines by the notes on their verdicts.
     pub notes: BTreeMap<Note, u64>,
     /// The file with the rejected lines.
@@ -68,7 +75,8 @@ impl Summary {
 
     /// The number of messages that the run has added, at most.
     pub fn added(&self) -> u64 {
-        self.accepted + self.retried + self.further
+        let removals = self.removed.as_ref().map_or(0, |removed| removed.messages);
+        self.accepted + self.retried + self.further + removals
     }
 
     /// The rate of lines.

@@ -36,7 +36,7 @@ impl List {
         json!({"trait": self.trait_name(), "is": true})
     }
 
-    fn trait_name(&self) -> String {
+    pub(super) fn trait_name(&self) -> String {
         format!("list_{}", self.0)
     }
 

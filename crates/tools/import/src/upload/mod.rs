@@ -15,6 +15,7 @@ mod answer;
 mod list;
 mod progress;
 mod review;
+mod snapshot;
 mod step;
 #[cfg(test)]
 mod tests;
@@ -65,13 +66,18 @@ impl Upload {
         blocking(move || work(&upload, upload.open()?)).await
     }
 
-    fn open(&self) -> Result<File, Error> {
+    fn settings(&self) -> Result<Settings, Error> {
         let name = self.name.as_str().into();
         let mut settings =
             Settings { name, proposes: true, is_upload: true, ..Settings::default() };
         for answer in &self.answers {
             answer.apply(&mut settings).map_err(Error::Invalid)?;
         }
+        Ok(settings)
+    }
+
+    fn open(&self) -> Result<File, Error> {
+        let settings = self.settings()?;
         let content = || decompressed(Cursor::new(self.bytes.clone()));
         let mut measured = content()?.take(UNPACKED_BYTES_MAX + 1);
         match std::io::copy(&mut measured, &mut std::io::sink())? {

@@ -8,6 +8,7 @@ use acquaint_api::tracking::{Note, RejectReason, Verdict};
 use serde::{Deserialize, Serialize};
 
 use super::wording::{of_note, of_reason, of_reject};
+use crate::snapshot::Removed;
 use crate::transfer::Outcomes;
 use crate::{LostValues, Reject, Summary};
 
@@ -44,6 +45,18 @@ pub struct Progress {
     pub lost: LostValues,
     /// The memberships of the last batch, if its step has ended before they were stored.
     pub(super) memberships: Vec<String>,
+    /// The last line of a snapshot that is done.
+    #[serde(default)]
+    pub(super) line: u64,
+    /// Its rows that were not sent, because they have no new value.
+    #[serde(default)]
+    pub unchanged: u32,
+    /// The last of its removals that is done.
+    #[serde(default)]
+    pub(super) removal: String,
+    /// Their outcome, once they have begun.
+    #[serde(default)]
+    pub removed: Option<Removed>,
     /// Whether the outcome of the last attempt is unknown.
     pub is_uncertain: bool,
 }
@@ -67,7 +80,8 @@ struct Noted {
 impl Progress {
     /// The rows that are done.
     pub fn done(&self) -> u64 {
-        [self.accepted, self.duplicate, self.retried, self.rejected].map(u64::from).iter().sum()
+        let all = [self.accepted, self.duplicate, self.retried, self.rejected, self.unchanged];
+        all.map(u64::from).iter().sum()
     }
 
     /// The notes of the node in plain words, each with its count and its first line.

@@ -7,6 +7,7 @@ use acquaint_api::{Service, ServiceError};
 use super::{Progress, ROWS_MAX, Upload, blocking, exceeds, plain, refusal};
 use crate::effect::Tally;
 use crate::replay::check_time;
+use crate::snapshot::Changes;
 use crate::{Effect, Error, File, Proposal};
 
 /// The time for looking up the customers of a file.
@@ -26,6 +27,8 @@ pub struct Review {
 pub struct Ready {
     /// The effect of all rows.
     pub effect: Effect,
+    /// The difference from the last run, if the file is a snapshot.
+    pub changes: Option<Changes>,
     /// The progress before the first step.
     pub start: Progress,
 }
@@ -34,11 +37,12 @@ impl Upload {
     /// Reads the table, and compares it with the workspace. It stores nothing.
     pub async fn review(&self, service: &impl Service) -> Result<Review, ServiceError> {
         let mut file = self.read(|_, file| Ok(file)).await?;
-        if file.questions().is_empty() {
-            file.check(service).await.map_err(refusal)?;
-        }
+        file.check(service).await.map_err(refusal)?;
         let upload = self.clone();
         let mut review = blocking(move || upload.summarize(file)).await?;
+        if review.ready.is_some() {
+            self.review_snapshot(service, &mut review).await?;
+        }
         if let Some(Ready { effect, .. }) = &mut review.ready {
             let compared = tokio::time::timeout(COMPARE_TIME_MAX, effect.compare(service)).await;
             let reason = match compared {
@@ -71,6 +75,6 @@ impl Upload {
             check_time(begun)?;
             tally.add(&item)?;
         }
-        Ok(Ready { effect: tally.finish(), start })
+        Ok(Ready { effect: tally.finish(), changes: None, start })
     }
 }

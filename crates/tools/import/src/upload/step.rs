@@ -15,7 +15,7 @@ use crate::replay::check_time;
 use crate::transfer::{Answered, Batch, count};
 use crate::{Error, Lines, Reject, Summary};
 
-const BATCH_MESSAGES_MAX: usize = 500;
+pub(super) const BATCH_MESSAGES_MAX: usize = 500;
 /// The first step is short, so that its user soon sees progress.
 const FIRST_ITEMS: usize = 1_000;
 /// A step sends this multiple of all earlier ones, so that the file travels few times.
@@ -63,13 +63,39 @@ impl Part {
 }
 
 /// The receiver of the batches of a step.
-struct Step<'a, S> {
+pub(super) struct Step<'a, S> {
     service: &'a S,
     run: ImportRun,
     end: Instant,
 }
 
-impl<S: Service> Step<'_, S> {
+impl<'a, S: Service> Step<'a, S> {
+    pub(super) fn begin(service: &'a S, run: ImportRun) -> Self {
+        Self { service, run, end: Instant::now() + SEND_TIME_MAX }
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        Instant::now() > self.end
+    }
+
+    /// Stores a batch, and counts its verdicts.
+    pub(super) async fn send(
+        &self,
+        batch: Batch,
+        retries: u64,
+        progress: &mut Progress,
+    ) -> Result<Answered, ServiceError> {
+        let rows = Vec::from_iter(batch.entries.iter().map(|entry| entry.json.as_str()));
+        let report = self.store(&rows).await.inspect_err(|error| {
+            progress.is_uncertain |= error.code() != ErrorCode::RateLimited;
+        })?;
+        let items = batch.entries.len() + batch.rejects.len();
+        let (answered, mut summary) = (Answered { batch, report, retries }, Summary::default());
+        count(&answered, &mut summary, progress).map_err(refusal)?;
+        progress.advance(items, &summary);
+        Ok(answered)
+    }
+
     /// Stores messages, and waits for the quota of the caller while the step has time.
     async fn store(&self, messages: &[&str]) -> Result<Option<ImportReport>, ServiceError> {
         if messages.is_empty() {
@@ -105,27 +131,23 @@ impl Upload {
         run: ImportRun,
         progress: &mut Progress,
     ) -> Result<(), ServiceError> {
+        if let Some(plan) = self.plan(service, run, Some(&progress.seal)).await? {
+            return super::snapshot::send(service, run, plan, progress).await;
+        }
         let (seal, done) = (progress.seal.clone(), progress.items as usize);
         let part = self.read(move |upload, file| {
             upload.check_seal(&file, &seal)?;
             Part::after(done, file.lines)
         });
         let Part { batches, is_last } = part.await?;
-        let step = Step { service, run, end: Instant::now() + SEND_TIME_MAX };
+        let step = Step::begin(service, run);
         let retries = u64::from(progress.is_uncertain);
         step.store_memberships(progress).await?;
         for batch in batches {
-            if Instant::now() > step.end {
+            if step.is_over() {
                 return Ok(());
             }
-            let rows = Vec::from_iter(batch.entries.iter().map(|entry| entry.json.as_str()));
-            let report = step.store(&rows).await.inspect_err(|error| {
-                progress.is_uncertain |= error.code() != ErrorCode::RateLimited;
-            })?;
-            let items = batch.entries.len() + batch.rejects.len();
-            let (answered, mut summary) = (Answered { batch, report, retries }, Summary::default());
-            count(&answered, &mut summary, progress).map_err(refusal)?;
-            progress.advance(items, &summary);
+            let answered = step.send(batch, retries, progress).await?;
             progress.memberships = self.memberships(&answered);
             progress.lost.compare(service, answered.duplicates()).await;
             step.store_memberships(progress).await?;

@@ -90,6 +90,26 @@ const OF_TICKETS: [(&str, &str); 6] = [
 ];
 const OF_ANSWERS: [(&str, &str); 2] =
     [("properties.score:number", "score"), ("properties.comment", "comment")];
+const OF_SUBSCRIPTIONS: [(&str, &str); 6] = [
+    ("properties.subscription_id", "subscription number"),
+    ("properties.plan", "plan"),
+    ("subscription.status", "status of the subscription"),
+    ("subscription.cancelled", "time of the cancellation"),
+    ("subscription.ended", "time of the end"),
+    ("subscription.reason", "reason of the cancellation"),
+];
+const OF_CONVERSATIONS: [(&str, &str); 4] = [
+    ("properties.conversation_id", "id of the conversation"),
+    ("properties.from", "who writes"),
+    ("properties.text", "text"),
+    ("properties.transcript", "transcript"),
+];
+const OF_MAILINGS: [(&str, &str); 4] = [
+    ("event", "name of the event"),
+    ("mailing.opened", "whether the mail was opened"),
+    ("mailing.clicked", "whether a link was clicked"),
+    ("mailing.bounced", "whether the mail bounced"),
+];
 const OF_EVENTS: [(&str, &str); 3] = [
     ("event", "name of the event"),
     ("messageId", "id of the event"),
@@ -97,8 +117,7 @@ const OF_EVENTS: [(&str, &str); 3] = [
 ];
 
 static TARGET: LazyLock<Regex> = LazyLock::new(|| {
-    let dotted =
-        r"(traits|properties|context|item|order|ticket|phone|account|consent|optin|optout)(\.\w+)+";
+    let dotted = r"(traits|properties|context|item|order|ticket|subscription|mailing|vendor|phone|account|consent|optin|optout)(\.\w+)+";
     pattern(&format!(r"\b({dotted}(:\w+)?|userId|groupId|anonymousId|messageId|timestamp)\b"))
 });
 static ADVICE: LazyLock<Regex> =
@@ -134,6 +153,9 @@ pub fn targets(kind: Option<Kind>, column: &str) -> Vec<String> {
         Some(Kind::Orders | Kind::Items | Kind::Payments) => ("properties", &OF_ORDERS),
         Some(Kind::Tickets) => ("properties", &OF_TICKETS),
         Some(Kind::Answers) => ("properties", &OF_ANSWERS),
+        Some(Kind::Subscriptions) => ("properties", &OF_SUBSCRIPTIONS),
+        Some(Kind::Conversations) => ("properties", &OF_CONVERSATIONS),
+        Some(Kind::Mailings) => ("properties", &OF_MAILINGS),
         Some(Kind::Events) => ("properties", &OF_EVENTS),
     };
     let free = format!("{root}.{}", member(column));
@@ -151,8 +173,18 @@ fn path(target: &str) -> &str {
 /// A target in words.
 pub fn meaning(target: &str) -> String {
     let (own_path, kind) = target.split_once(':').unwrap_or((target, ""));
-    let all =
-        [&COMMON[..], &OF_CONTACTS, &OF_ORDERS, &OF_TICKETS, &OF_ANSWERS, &OF_EVENTS].concat();
+    let all = [
+        &COMMON[..],
+        &OF_CONTACTS,
+        &OF_ORDERS,
+        &OF_TICKETS,
+        &OF_ANSWERS,
+        &OF_SUBSCRIPTIONS,
+        &OF_CONVERSATIONS,
+        &OF_MAILINGS,
+        &OF_EVENTS,
+    ]
+    .concat();
     let known = all.iter().find(|(one, label)| path(one) == own_path && !label.is_empty());
     let (root, name) = own_path.split_once('.').unwrap_or(("", own_path));
     let name = spaced(name);
@@ -172,7 +204,9 @@ pub fn meaning(target: &str) -> String {
         (_, "consent_time" | "optin_time") => format!("{name}: time of the decision"),
         (_, "id" | "record" | "vendor") => format!("identifier: {name}"),
         (_, "traits") => format!("trait: {name}{form}"),
-        (_, "item" | "order" | "ticket" | "account") => format!("{root}: {name}{form}"),
+        (_, "item" | "order" | "ticket" | "subscription" | "account") => {
+            format!("{root}: {name}{form}")
+        }
         _ => format!("detail: {name}{form}"),
     }
 }

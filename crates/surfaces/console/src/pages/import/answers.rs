@@ -39,11 +39,14 @@ const KINDS: Input = Input::Choice(&[
     ("payments", "a payment"),
     ("tickets", "a ticket"),
     ("answers", "a review or an answer"),
+    ("subscriptions", "a subscription"),
+    ("conversations", "a message in a chat"),
+    ("mailings", "an event of a mailer"),
     ("events", "another event"),
 ]);
 const DATES: Input = Input::Choice(&[("dmy", "day first"), ("mdy", "month first")]);
 const NUMBERS: Input = Input::Choice(&[(".", "1,234.5"), (",", "1.234,5")]);
-const SETTINGS: [Setting; 7] = [
+const SETTINGS: [Setting; 8] = [
     setting("A row is", "--kind", KINDS),
     setting("Time zone", "--timezone", Input::Text("Europe/Berlin")),
     Setting {
@@ -54,6 +57,7 @@ const SETTINGS: [Setting; 7] = [
     setting("Form of numbers", "--decimal", NUMBERS),
     setting("Sheet", "--sheet", Input::Text("Customers")),
     setting("Line of the header", "--header-line", Input::Text("3")),
+    setting("Snapshot: keep a repeated list in step", "--snapshot", Input::Text("members")),
 ];
 
 const fn setting(label: &'static str, flag: &'static str, input: Input) -> Setting {
@@ -150,6 +154,7 @@ fn choices(index: usize, question: &Question) -> Markup {
                 @let hint = match blank {
                     "ZONE" => "A zone such as Europe/Berlin",
                     "LOW-HIGH" => "A scale such as 1-6",
+                    "SYSTEM" => "A system such as crm",
                     _ => "A name",
                 };
                 input.typed name={"typed" (index)} aria-label=(hint) placeholder=(hint);

@@ -1,5 +1,6 @@
 //! The effect of a file on customers, money and consents.
 
+use acquaint_import::snapshot::Changes;
 use acquaint_import::upload::plain;
 use acquaint_import::{Effect, Totals};
 use maud::{Markup, html};
@@ -7,10 +8,16 @@ use maud::{Markup, html};
 use super::frame::figures;
 use crate::view::{amount, counted, day, number, sentence, spaced};
 
-pub(super) fn view(effect: &Effect) -> Markup {
-    let customers = match &effect.customers.stored {
-        None => vec![("Customers", effect.customers.total)],
-        Some(stored) => vec![
+pub(super) fn view(effect: &Effect, changes: Option<&Changes>) -> Markup {
+    let customers = match (changes, &effect.customers.stored) {
+        (Some(changes), _) => vec![
+            ("New rows", changes.new),
+            ("Changed", changes.changed),
+            ("Unchanged", changes.unchanged),
+            ("Missing", changes.missing),
+        ],
+        (None, None) => vec![("Customers", effect.customers.total)],
+        (None, Some(stored)) => vec![
             ("New customers", stored.new),
             ("Updated", stored.changed),
             ("Merged", stored.joined),
@@ -20,6 +27,10 @@ pub(super) fn view(effect: &Effect) -> Markup {
     html! {
         (figures(&[&customers[..], &[("Rejected rows", effect.rejected)]].concat()))
         dl {
+            @if let Some(stored) = &effect.customers.stored {
+                dt { "Rows of stored customers" }
+                dd { (number(stored.lines_found)) " of " (number(effect.lines)) }
+            }
             @for (currency, totals) in &effect.orders {
                 dt { "Orders" } dd { (orders(currency, totals)) }
             }

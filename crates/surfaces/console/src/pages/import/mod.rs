@@ -11,8 +11,8 @@ mod answers;
 mod effect;
 mod form;
 mod frame;
-mod recent;
 mod review;
+mod runs;
 mod transfer;
 mod undo;
 
@@ -22,8 +22,7 @@ use bytes::Bytes;
 use http::HeaderMap;
 use http::header::CONTENT_TYPE;
 
-use self::recent::Recent;
-use crate::request::{Fields, ImportStep, origin};
+use crate::request::{Fields, ImportStep};
 use crate::response::{self, Response};
 use crate::{Session, Viewer};
 
@@ -31,9 +30,7 @@ pub use form::UPLOAD_BYTES_MAX;
 
 /// The parts of a request that only an import reads.
 pub(crate) struct Request {
-    recent: Recent,
     media_type: String,
-    is_secure: bool,
     /// The form with the file.
     pub(crate) body: Bytes,
 }
@@ -41,12 +38,7 @@ pub(crate) struct Request {
 impl Request {
     pub(crate) fn of(headers: &HeaderMap) -> Self {
         let media_type = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
-        Self {
-            recent: Recent::of_cookie(headers),
-            media_type: media_type.unwrap_or_default().to_owned(),
-            is_secure: origin::is_secure(headers),
-            body: Bytes::new(),
-        }
+        Self { media_type: media_type.unwrap_or_default().to_owned(), body: Bytes::new() }
     }
 
     pub(crate) async fn respond(
@@ -57,23 +49,21 @@ impl Request {
     ) -> Result<Response, ServiceError> {
         let scope = match step {
             ImportStep::Choose | ImportStep::Upload => "ingest",
-            ImportStep::ConfirmUndo | ImportStep::Undo | ImportStep::Refusals => "erase",
+            ImportStep::Runs
+            | ImportStep::ConfirmUndo
+            | ImportStep::Undo
+            | ImportStep::Refusals => "erase",
         };
         if !viewer.may(&[scope]) {
             let message = format!("the token lacks the scope `{scope}`");
             return Err(ServiceError::refused(ErrorCode::Forbidden, message));
         }
         match step {
-            ImportStep::Choose => Ok(frame::with_file(viewer, self.recent.list(viewer))),
+            ImportStep::Choose => Ok(frame::with_file(viewer, runs::offer(viewer))),
+            ImportStep::Runs => runs::list(service, viewer, fields).await,
             ImportStep::Upload => self.upload(service, viewer).await,
             ImportStep::ConfirmUndo => undo::confirm(viewer, fields),
-            ImportStep::Undo => {
-                let (page, undone) = undo::step(service, viewer, fields).await?;
-                Ok(match undone {
-                    Some(run) => self.recent.without(viewer, run).store(page, self.is_secure),
-                    None => page,
-                })
-            }
+            ImportStep::Undo => undo::step(service, viewer, fields).await,
             ImportStep::Refusals => undo::refusals(service, viewer, fields).await,
         }
     }
@@ -89,14 +79,13 @@ impl Request {
             problems.push(problem);
             None
         });
-        let upload = Upload { owner: recent::owner(viewer), name, bytes, answers, list };
+        let owner = format!("{} {}", viewer.workspace, viewer.name);
+        let upload = Upload { owner, name, bytes, answers, list };
         match fields.get("do") {
             Some("start") if problems.is_empty() => {
                 match transfer::Run::start(service, &upload, &fields).await {
                     Ok(run) => {
-                        let page = frame::with_file(viewer, run.view(viewer, &upload, None));
-                        let recent = self.recent.with(viewer, run.id, run.progress.rows);
-                        return Ok(recent.store(page, self.is_secure));
+                        return Ok(frame::with_file(viewer, run.view(viewer, &upload, None)));
                     }
                     Err(error) => problems.push(format!("nothing is imported yet: {error}")),
                 }

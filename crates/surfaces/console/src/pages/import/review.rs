@@ -22,7 +22,7 @@ pub(super) fn view(
             Ok(Review { proposal, warnings, ready: Some(ready) }) => {
                 (card("What the import will do", html! {
                     (kind(proposal))
-                    (effect::view(&ready.effect))
+                    (effect::view(&ready.effect, ready.changes.as_ref()))
                     @for warning in warnings { p.notice.warn { (sentence(warning)) } }
                     (start(viewer, upload, proposal, ready))
                 }))

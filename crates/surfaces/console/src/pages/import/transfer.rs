@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use acquaint_api::experience::SegmentRequest;
 use acquaint_api::imports::ImportRun;
 use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
+use acquaint_import::snapshot::Removed;
 use acquaint_import::upload::{List, Progress, Upload};
 use maud::{Markup, html};
 
@@ -114,18 +115,22 @@ async fn define_segment(service: &impl Service, list: &List) -> Result<(), Servi
 fn outcome(progress: &Progress) -> Markup {
     let mut counts = vec![
         ("Imported", progress.accepted.into()),
-        ("Already there", progress.duplicate.into()),
+        ("Already there", u64::from(progress.duplicate) + u64::from(progress.unchanged)),
         ("Rejected", progress.rejected.into()),
     ];
     if progress.retried > 0 {
         counts.insert(1, ("Stored before an interruption", progress.retried.into()));
     }
+    if let Some(removed) = &progress.removed {
+        counts.push(("Traits cleared", removed.traits_cleared));
+    }
+    let postponed = progress.removed.as_ref().and_then(Removed::warning);
     html! {
         (figures(&counts))
         @for (note, count, line) in progress.notes() {
             p.notice { (sentence(note)) " " (counted(count, "time")) ", first in line " (line) "." }
         }
-        @for warning in progress.lost.warnings() { p.notice.warn { (sentence(&warning)) } }
+        @for warning in progress.lost.warnings().into_iter().chain(postponed) { p.notice.warn { (sentence(&warning)) } }
         @if progress.unmarked > 0 {
             p.notice.warn { "Some rows cannot be undone, because a server needs an upgrade." }
         }

@@ -49,12 +49,12 @@ pub(super) fn confirm(viewer: &Viewer, fields: &Fields) -> Result<Response, Serv
     Ok(page(viewer, fields.required("run")?, "Delete all that this import has added?", content))
 }
 
-/// Takes one step. Returns the run, too, if it was the last one.
+/// Takes one step.
 pub(super) async fn step(
     service: &impl Service,
     viewer: &Viewer,
     form: &Fields,
-) -> Result<(Response, Option<ImportRun>), ServiceError> {
+) -> Result<Response, ServiceError> {
     let run = form.required("run")?;
     let deleted: u64 = form.optional("deleted")?.unwrap_or_default();
     let request = ImportUndoRequest { dry_run: false, page: form.text("page") };
@@ -76,7 +76,7 @@ pub(super) async fn step(
             }
         }
     };
-    Ok((page(viewer, run, title, content), step.next.is_none().then_some(run)))
+    Ok(page(viewer, run, title, content))
 }
 
 pub(super) async fn refusals(

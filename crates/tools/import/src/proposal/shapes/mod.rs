@@ -1,13 +1,18 @@
 //! The decisions that rest on the shape of the values, and so hold in every language.
 //!
-//! A shape is weaker evidence than a name. It raises a question or a warning, and gives no target.
+//! A shape is weaker evidence than a name. It never decides on a person, a consent or money.
 
 mod contacts;
+mod customer_ids;
 mod order_ids;
+mod parts;
 mod unread;
 
+pub(crate) use self::customer_ids::IdColumn;
+pub(super) use self::parts::SOON;
 use super::sample::Column;
 use crate::mapping::{WORDS, boolean, is_code};
+use crate::tables::is_address;
 use crate::values::cells::whole;
 use crate::values::numbers::currency;
 
@@ -47,6 +52,17 @@ impl Column {
             && self
                 .several(|one| decimals(one) == 2 || one.contains('$') || currency(one).is_some())
             && self.mostly(|one| decimals(one) <= 3)
+    }
+
+    /// Whether most values have several words, and are no times.
+    pub(super) fn has_sentences(&self) -> bool {
+        let is_sentence = |value: &&str| value.split_whitespace().nth(2).is_some();
+        2 * self.values().filter(is_sentence).count() >= self.values().count().max(1)
+            && self.kind().is_empty()
+    }
+
+    pub(super) fn has_addresses(&self) -> bool {
+        self.mostly(is_address)
     }
 
     fn has_yes_and_no(&self) -> bool {

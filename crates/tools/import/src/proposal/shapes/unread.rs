@@ -4,7 +4,6 @@ use crate::mapping::{Kind, Target, WORDS};
 use crate::proposal::question::{Question, map, translation};
 use crate::proposal::sample::Column;
 use crate::proposal::{MAILING, Planner};
-use crate::tables::is_address;
 use crate::warnings::excerpt;
 
 /// The digits of a phone number with its calling code.
@@ -18,7 +17,7 @@ impl<'a> Planner<'a> {
         }
         let has_consents = ["consent.", "optin.", "optout."].iter().any(|root| self.has(root));
         let may_refuse = self.kind == Kind::Contacts
-            || self.kind == Kind::Events && self.column("event").is_none();
+            || matches!(self.kind, Kind::Events | Kind::Mailings) && self.column("event").is_none();
         let mut flags = Vec::new();
         for (_, column) in self.unmapped() {
             if let Some(text) = self.likeness(column) {
@@ -58,7 +57,7 @@ impl<'a> Planner<'a> {
             Kind::Tickets => false,
             _ => patterns.person.is_in(name) && patterns.id.is_in(name) && column.has_ids(),
         };
-        Some(if column.mostly(is_address) {
+        Some(if column.has_addresses() {
             "has email addresses, and identifies nobody; if they are the customer's, map it to \
              traits.email"
         } else if column.mostly(is_phone) {

@@ -4,16 +4,19 @@
 //!   solution.
 //! - No step is earlier than the opening, which would open the ticket again.
 //! - A ticket that is solved at an unknown time has no opening, so that it has no durations.
+//! - The solution of a ticket without a reply says that its first response is unknown. A node would
+//!   take the solution for it.
 
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
-use super::draft::{Draft, object};
-use super::orders::instant;
-use super::words::WORDS;
+use crate::mapping::draft::{Draft, Members, object};
+use crate::mapping::orders::instant;
+use crate::mapping::words::WORDS;
 use crate::values::cells::{clock_seconds, is_missing};
 
 const SOLVED: &str = "Ticket Solved";
+const FIRST_RESPONSE: &str = "first_response";
 /// The members with the time to the solution, and the seconds of their units.
 const DURATIONS: [(&str, f64); 3] = [("minutes", 60.0), ("hours", 3_600.0), ("days", 86_400.0)];
 /// The same for the time to the first reply.
@@ -25,7 +28,7 @@ const REPLY_DURATIONS: [(&str, f64); 4] = [
 ];
 
 /// Turns the members `ticket.…` into further events.
-pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
+pub(super) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
     let Some(steps) = ticket.message.remove("ticket") else { return Ok(()) };
     let properties = object(&mut ticket.message, "properties")?;
     let id = properties.get("ticket_id").cloned().ok_or("a ticket needs properties.ticket_id")?;
@@ -75,6 +78,8 @@ pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
             // Release 0.2.0 sent both steps, so the row has the id that it gave to the solution.
             ticket.stands_for = ticket.further.pop();
             ticket.message.insert("event".to_owned(), SOLVED.into());
+        } else if let (None, Some(solution)) = (replied, ticket.further.last_mut()) {
+            object(solution, "properties")?.insert(FIRST_RESPONSE.to_owned(), "unknown".into());
         }
     } else if is_solved {
         // An opening without a time counts at its receipt, after the solution.
@@ -86,6 +91,19 @@ pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
         ticket.add_event("Survey Answered", end, answer);
     }
     Ok(())
+}
+
+/// The text from which the id of a further message is derived. Release 0.2.0 said nothing of the
+/// first response, and its rows must stay duplicates.
+pub(crate) fn content_of(step: &Members) -> serde_json::Result<String> {
+    if step.get("event").is_none_or(|event| event != SOLVED) {
+        return serde_json::to_string(step);
+    }
+    let mut plain = step.clone();
+    if let Some(Value::Object(properties)) = plain.get_mut("properties") {
+        properties.remove(FIRST_RESPONSE);
+    }
+    serde_json::to_string(&plain)
 }
 
 /// The first of these members that has a duration.

@@ -1,4 +1,8 @@
-//! The kind of a table: by the flags, else by the export of a system, else by its signs.
+//! The kind of a table: by the flags, else by the export of a system, else by its signs and values.
+
+mod conversations;
+mod mailings;
+mod subscriptions;
 
 use super::question::Question;
 use super::sample::{Column, Sample, is_date};
@@ -7,7 +11,16 @@ use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, com
 /// The repeated customers from which a table is no plain list of contacts.
 const REPEATS_MIN: usize = 3;
 /// The kinds that are offered if nothing hints at one.
-const USUAL: [Kind; 5] = [Kind::Contacts, Kind::Events, Kind::Orders, Kind::Tickets, Kind::Answers];
+const USUAL: [Kind; 8] = [
+    Kind::Contacts,
+    Kind::Events,
+    Kind::Orders,
+    Kind::Tickets,
+    Kind::Answers,
+    Kind::Subscriptions,
+    Kind::Conversations,
+    Kind::Mailings,
+];
 
 /// The kind that the given targets and constants leave.
 pub(super) fn of_mapping(
@@ -55,8 +68,19 @@ pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
     let filled: Vec<&Column> = identifiers.filter(|column| !column.cells.is_empty()).collect();
     let repeats = !filled.is_empty() && filled.into_iter().all(repeats);
     let has_numbers = |index: usize| sample.columns[index].has_numbers();
-    let sign = Sign::of(&names, has_numbers, Evidence { is_dated, repeats });
-    sign.map_or(vec![Kind::Contacts], |sign| sign.kinds.clone())
+    let has_amounts = sample.columns.iter().any(Column::has_amounts);
+    let sign = Sign::of(&names, has_numbers, Evidence { is_dated, repeats, has_amounts });
+    let kinds = sign.map_or(vec![Kind::Contacts], |sign| sign.kinds.clone());
+    // The values decide only where the names show nothing more special.
+    if !is_dated || !matches!(kinds[0], Kind::Contacts | Kind::Events) {
+        kinds
+    } else if mailings::are_in(sample) {
+        vec![Kind::Mailings]
+    } else if conversations::are_in(sample) {
+        vec![Kind::Conversations]
+    } else {
+        kinds
+    }
 }
 
 /// Whether more than a quarter of the values are repetitions.

@@ -1,0 +1,128 @@
+//! Subscriptions, conversations, the events of a mailer, and the parts that no name shows.
+
+#![allow(clippy::unwrap_used)]
+
+use serde_json::{Value, json};
+
+use crate::guess_tests::{answered, effect, messages};
+
+/// The event, the day and one property of each message.
+fn events(table: &str, answers: &[&str], property: &str) -> Vec<String> {
+    let brief = |one: &Value| {
+        let parts = [&one["event"], &one["timestamp"], &one["properties"][property]];
+        let [event, time, value] = parts.map(|part| part.as_str().unwrap_or("-"));
+        format!("{event} {time:.10} {value}")
+    };
+    messages(answered(table, answers)).iter().map(brief).collect()
+}
+
+#[test]
+fn a_subscription_has_a_start_a_plan_and_an_end() {
+    let rows =
+        "S1,7,Pro,2025-01-05,2025-09-05\nS2,8,Basic,2025-02-01,\nS3,7,Basic,2025-10-01,2999-01-01";
+    let expected = [
+        "Subscription Started 2025-01-05 Pro",
+        "Subscription Ended 2025-09-05 Pro",
+        "Subscription Started 2025-02-01 Basic",
+        "Subscription Started 2025-10-01 Basic",
+    ];
+    let table = format!("subscription_id,customer_id,plan,start_date,end_date\n{rows}");
+    assert_eq!(events(&table, &[], "plan"), expected);
+    let table = format!("umowa,id_klienta,plan,poczatek,koniec\n{rows}");
+    assert_eq!(events(&table, &["subscriptions"], "plan"), expected);
+}
+
+#[test]
+fn the_status_of_a_subscription_outranks_its_end_and_changes_no_id() {
+    let table = |status: &str| {
+        format!("sub_id,customer_id,start_date,end_date,status\n1,7,2025-01-05,2025-09-05,{status}")
+    };
+    assert_eq!(effect(&table("Active"), &[])["events"], json!({"Subscription Started": 1}));
+    let [running, cancelled] =
+        ["Active", "Cancelled"].map(|one| messages(answered(&table(one), &[])));
+    assert_eq!(
+        (&running[0], &cancelled[1]["event"]),
+        (&cancelled[0], &json!("Subscription Cancelled"))
+    );
+    assert_eq!(effect(&table("zak"), &["zak=paused"])["events"]["Subscription Paused"], 1);
+    let churn = "sub_id,customer_id,start_date,churned\n1,7,2025-01-05,yes\n2,8,2025-01-06,no";
+    let ends = events(churn, &[], "day");
+    assert_eq!(ends[1], "Subscription Cancelled 2025-01-05 unknown, on or after this one");
+    assert_eq!(ends.len(), 3);
+}
+
+#[test]
+fn a_chat_has_words_and_sides() {
+    let table = |header: &str, [one, two]: [&str; 2]| {
+        format!(
+            "{header}\n7,{one},TIME,It is too loud\n7,{two},TIME,Which one is it?\n7,{one},TIME,The red K2"
+        )
+    };
+    let sides =
+        ["customer", "agent", "customer"].map(|side| format!("Chat Message 2025-03-01 {side}"));
+    for (header, values, answers) in [
+        ("customer_id,direction,created_at,text", ["in", "out"], [].as_slice()),
+        ("customer_id,kto,kiedy,tresc", ["customer", "agent"], &[]),
+        ("customer_id,kto,kiedy,tresc", ["zak", "zek"], &["conversations", "zak=customer"]),
+    ] {
+        let table = table(header, values);
+        assert_eq!(events(&table, answers, "from"), sides, "{table}");
+        assert_eq!(events(&table, answers, "text")[0], "Chat Message 2025-03-01 It is too loud");
+    }
+}
+
+#[test]
+fn each_event_of_a_mailer_is_known_or_asked_for() {
+    let table = |last: &str| {
+        let rows = ["OPEN", "Clicked Email", "sent", "open", last];
+        "zqa,zqb,zqc\n".to_owned() + &rows.map(|one| format!("a@b.example,{one},TIME")).join("\n")
+    };
+    let expected =
+        json!({"Email Opened": 2, "Email Link Clicked": 1, "Email Sent": 1, "Unsubscribed": 1});
+    assert_eq!(effect(&table("UNSUBSCRIBE"), &[])["events"], expected);
+    assert_eq!(effect(&table("wypisany"), &["wypisany=Unsubscribed"])["events"], expected);
+    let wide =
+        "email,sent_at,opened,clicked,unsubscribed\na@b.example,TIME,1,0,0\nc@d.example,TIME,1,1,1";
+    let wide = effect(wide, &[]);
+    assert_eq!(
+        wide["events"],
+        json!({"Email Sent": 2, "Email Opened": 2, "Email Link Clicked": 1})
+    );
+    assert_eq!(wide["consents"]["email_marketing"]["refused"], 1);
+}
+
+#[test]
+fn the_statuses_of_other_tables_are_no_events_of_a_mailer() {
+    for table in [
+        "order_id,customer_id,order_date,status\n1,7,TIME,sent\n2,7,TIME,delivered",
+        "customer_id,channel,event_type,event_time\n7,sms,open,TIME\n7,sms,click,TIME",
+    ] {
+        let kind =
+            crate::guess_tests::open(table, &crate::file_tests::proposing()).proposal.unwrap().kind;
+        assert_ne!(kind, Some(crate::Kind::Mailings), "{table}");
+    }
+}
+
+#[test]
+fn tickets_in_an_unknown_language_need_only_their_kind() {
+    let table = "zqa,cliente_id,zqb,zqc,zqd,zqe\nT1,7,2025-03-01,2025-03-04,Fechado,A rede caiu ontem\n\
+                 T2,7,2025-03-05,,Aberto,A conta veio errada";
+    let expected = [
+        "Ticket Opened 2025-03-01 T1",
+        "Ticket Solved 2025-03-04 T1",
+        "Ticket Opened 2025-03-05 T2",
+    ];
+    assert_eq!(events(table, &["tickets"], "ticket_id"), expected);
+    assert_eq!(
+        events(table, &["tickets"], "first_response")[1],
+        "Ticket Solved 2025-03-04 unknown"
+    );
+}
+
+#[test]
+fn a_value_with_the_name_of_a_column_makes_no_header_of_its_row() {
+    let table = "zqa,zqb,zqc,zqd\n7,TIME,MO,Post\n8,TIME,ID,Email\n9,TIME,MT,Post";
+    let proposal =
+        crate::guess_tests::open(table, &crate::file_tests::proposing()).proposal.unwrap();
+    assert_eq!(proposal.columns[0].key, "zqa");
+}

@@ -1,0 +1,207 @@
+//! The traits of missing rows and of emptied cells.
+//!
+//! A trait is cleared only if its value is the snapshot's: the row has stated it last, and no other
+//! source had given the customer that value before. A consent and an address always stay.
+
+use std::collections::{BTreeSet, HashSet};
+
+use acquaint_api::imports::ImportRun;
+use acquaint_api::limits::LOOKUP_KEYS_MAX;
+use acquaint_api::profiles::{LookupRequest, ProfileBody, TraitBody, TraitHistoryQuery};
+use acquaint_api::tracking::VerdictKind;
+use acquaint_api::{Service, ServiceError};
+use futures::{StreamExt, TryStreamExt};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::rows::{ADDRESSES, add_id};
+use super::state::{StoredRow, milliseconds};
+use super::{Mark, SnapshotName, TRAIT, hash};
+use crate::mapping::Members;
+use crate::transfer::with_service_retries;
+
+/// The customers whose histories are read at the same time.
+const IN_FLIGHT: usize = 8;
+
+/// The values that one row loses.
+pub(super) struct Removal {
+    mark: Mark,
+    keys: Vec<String>,
+    /// The traits, each with the time at which the row has stated it.
+    traits: Vec<(String, i64)>,
+}
+
+/// The removals of a run.
+pub struct Removals {
+    name: SnapshotName,
+    run: ImportRun,
+    /// In the order of their rows' hashes, which is the same in each step of an upload.
+    all: Vec<Removal>,
+    /// The hashes of the keys that the list has.
+    present: HashSet<String>,
+}
+
+/// The outcome of the removals so far.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Removed {
+    /// The stored messages, one for each row.
+    pub messages: u64,
+    /// The traits that they have cleared.
+    pub traits_cleared: u64,
+    /// The rows whose customer cannot be read or written now. The next run tries them again.
+    pub postponed: u64,
+}
+
+impl Removal {
+    /// The removal of a row that the list lacks.
+    pub(super) fn of_row(row: String, stored: StoredRow) -> Self {
+        Self::new(Mark { row, gone: true, ..Mark::default() }, stored)
+    }
+
+    /// The removal of the stored values that a row no longer has, if there are any.
+    pub(super) fn of_values(row: &str, stored: StoredRow, kept: &BTreeSet<String>) -> Option<Self> {
+        let names = stored.values().map(|one| one.name.to_string());
+        let left = Vec::from_iter(names.filter(|name| !kept.contains(name)));
+        (!left.is_empty())
+            .then(|| Self::new(Mark { row: row.to_owned(), left, ..Mark::default() }, stored))
+    }
+
+    fn new(mark: Mark, stored: StoredRow) -> Self {
+        let lost = stored
+            .values()
+            .filter(|one| mark.gone || mark.left.iter().any(|name| **name == *one.name));
+        let traits = lost.filter_map(|one| Some((one.name.strip_prefix(TRAIT)?, one.time)));
+        let traits = traits.filter(|(name, _)| !ADDRESSES.contains(name));
+        let traits = traits.map(|(name, time)| (name.to_owned(), time)).collect();
+        let mut keys = stored.keys;
+        // A login alone links nothing. Without one, the message needs the anchor of its row.
+        if let Some(login) = keys.iter().find(|key| key.starts_with("user_id:")) {
+            keys = vec![login.clone()];
+        }
+        Self { mark, keys, traits }
+    }
+
+    /// The key that belongs to the row's customer alone.
+    fn own_key(&self) -> &str {
+        let anonymous = self.keys.iter().find(|key| key.starts_with("anonymous_id:"));
+        anonymous.or(self.keys.first()).map_or("", String::as_str)
+    }
+
+    fn message(&self, cleared: &[&str]) -> Members {
+        let traits: Members =
+            cleared.iter().map(|name| ((*name).to_owned(), Value::Null)).collect();
+        let mut message = Members::new();
+        message
+            .extend([("type".to_owned(), "identify".into()), ("traits".to_owned(), traits.into())]);
+        for (namespace, id) in self.keys.iter().filter_map(|key| key.split_once(':')) {
+            match namespace {
+                "user_id" => drop(message.insert("userId".to_owned(), id.into())),
+                "anonymous_id" => drop(message.insert("anonymousId".to_owned(), id.into())),
+                _ => add_id(&mut message, &serde_json::json!({"type": namespace, "id": id})),
+            }
+        }
+        message
+    }
+}
+
+impl Removals {
+    pub(super) fn new(
+        name: SnapshotName,
+        run: ImportRun,
+        mut all: Vec<Removal>,
+        present: HashSet<String>,
+    ) -> Self {
+        all.sort_by(|one, other| one.mark.row.cmp(&other.mark.row));
+        Self { name, run, all, present }
+    }
+
+    /// Stores the next removals after `position`, which is empty at first, and advances it. Returns
+    /// whether there were any. Each call to the node is tried again up to `retries_max` times.
+    pub async fn send_next(
+        &self,
+        service: &impl Service,
+        retries_max: u32,
+        position: &mut String,
+        removed: &mut Removed,
+    ) -> Result<bool, ServiceError> {
+        let rest = &self.all[self.all.partition_point(|one| one.mark.row <= *position)..];
+        let page = &rest[..rest.len().min(LOOKUP_KEYS_MAX)];
+        let Some(last) = page.last() else { return Ok(false) };
+        let request = LookupRequest {
+            keys: page.iter().map(|one| one.own_key().to_owned()).collect(),
+            fields: Some(["identifiers", "traits"].map(str::to_owned).into()),
+            verbose: true,
+            ..LookupRequest::default()
+        };
+        let found = with_service_retries(retries_max, || service.profiles(&request)).await?;
+        let mut reads = Vec::new();
+        for (removal, answer) in page.iter().zip(&found.answers) {
+            if let Some(profile) = &answer.profile {
+                reads.push(self.message_of(removal, profile, service, retries_max));
+            }
+        }
+        let messages: Vec<(String, u64)> =
+            futures::stream::iter(reads).buffered(IN_FLIGHT).try_collect().await?;
+        let mut stored = 0;
+        if !messages.is_empty() {
+            let texts = Vec::from_iter(messages.iter().map(|(json, _)| json.as_str()));
+            let call = || service.ingest_in_run(self.run, &texts);
+            let verdicts = with_service_retries(retries_max, call).await?.report.verdicts;
+            for ((_, cleared), verdict) in messages.iter().zip(verdicts) {
+                if verdict.verdict != VerdictKind::Rejected {
+                    stored += 1;
+                    removed.traits_cleared = removed.traits_cleared.saturating_add(*cleared);
+                }
+            }
+        }
+        // The numbers of an upload come from its form.
+        removed.messages = removed.messages.saturating_add(stored);
+        removed.postponed = removed.postponed.saturating_add(page.len() as u64 - stored);
+        position.clone_from(&last.mark.row);
+        Ok(true)
+    }
+
+    /// The message of a removal, with the number of traits that it clears.
+    async fn message_of(
+        &self,
+        removal: &Removal,
+        profile: &ProfileBody,
+        service: &impl Service,
+        retries_max: u32,
+    ) -> Result<(String, u64), ServiceError> {
+        let mut keys = profile.identifiers.iter().flatten();
+        // Another row of the same customer can say the same.
+        let is_listed = removal.mark.gone
+            && keys.any(|one| {
+                self.present.contains(&hash(&format!("{}:{}", one.namespace, one.value)))
+            });
+        let (mut cleared, query) = (Vec::new(), TraitHistoryQuery::default());
+        for (name, time) in &removal.traits {
+            let stated = profile.traits.as_ref().and_then(|traits| traits.get(name));
+            let is_last = matches!(stated, Some(TraitBody::Sourced(one)) if milliseconds(&one.time) == Some(*time));
+            if is_listed || !is_last {
+                continue;
+            }
+            let call = || service.trait_history(removal.own_key(), name, &query);
+            let history = with_service_retries(retries_max, call).await?.history;
+            let setter = history.first().and_then(|change| change.message_id.as_ref());
+            if setter.is_some_and(|id| id.starts_with(&self.name.id_prefix())) {
+                cleared.push(name.as_str());
+            }
+        }
+        let mut message = removal.message(&cleared);
+        self.name.stamp(&mut message, self.run, &removal.mark);
+        Ok((Value::Object(message).to_string(), cleared.len() as u64))
+    }
+}
+
+impl Removed {
+    /// The warning about postponed rows.
+    pub fn warning(&self) -> Option<String> {
+        let count = self.postponed;
+        (count > 0).then(|| {
+            format!("cannot clear the traits of {count} of the rows now; the next run tries again")
+        })
+    }
+}

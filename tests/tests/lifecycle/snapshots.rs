@@ -1,0 +1,200 @@
+//! A repeated list that stays in step.
+
+use std::collections::BTreeMap;
+
+use acquaint_testing::{Host, WRITE_KEY_PUBLIC, apply_layout, form_cluster};
+use rand::prelude::*;
+
+use super::retention::sweep;
+use super::undo::{consents, import_text, profile, token, undo};
+use super::*;
+use crate::backup::{Target, fails, next_point};
+
+const HEADER: &str = "userId,traits.email,traits.plan,traits.firstName,consent.mail\n";
+const OTHERS: &str = "bob,bob@shop.example,basic,Bob,\ncleo,cleo@shop.example,basic,Cleo,\n";
+
+/// Imports rows as the next run of the snapshot `members`.
+fn night(server: &Server, rows: &str, flags: &str) -> Value {
+    import_text(
+        server,
+        "list.csv",
+        &format!("{HEADER}{rows}"),
+        &format!("--snapshot members {flags}"),
+    )
+}
+
+/// The same for a run that must fail.
+fn bad_night(server: &Server, rows: &str, flags: &str, reason: &str) -> String {
+    std::fs::write(server.dir().join("list.csv"), format!("{HEADER}{rows}")).unwrap();
+    let mut command = at(server, &format!("import list.csv --snapshot members {flags}"));
+    command.current_dir(server.dir());
+    fails(command, reason)
+}
+
+fn with_ada(plan: &str, consent: &str) -> String {
+    format!("ada,ada@shop.example,{plan},Ada,{consent}\n{OTHERS}")
+}
+
+async fn traits(server: &Server, login: &str) -> Value {
+    profile(server, &format!("user_id:{login}")).await["traits"].take()
+}
+
+async fn identify(server: &Server, login: &str, traits: Value) {
+    call(server, "POST /v1/identify", json!({"userId": login, "traits": traits})).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_value_that_returns_is_sent_and_an_unchanged_one_is_not() {
+    let server = node_with(&[]).await;
+    night(&server, &with_ada("active", ""), "");
+    identify(&server, "ada", json!({"email": "new@shop.example"})).await;
+    for plan in ["paused", "active"] {
+        let preview = night(&server, &with_ada(plan, ""), "--dry-run");
+        let run = night(&server, &with_ada(plan, ""), "");
+        assert_eq!(run["snapshot"], json!({"new": 0, "changed": 1, "unchanged": 2, "missing": 0}));
+        assert_eq!((&preview["snapshot"], &run["accepted"]), (&run["snapshot"], &json!(1)));
+        let expected = json!({"plan": plan, "firstName": "Ada", "email": "new@shop.example"});
+        assert_eq!(traits(&server, "ada").await, expected);
+    }
+    let before = server.export().await;
+    assert_eq!(night(&server, &with_ada("active", ""), "").get("undo"), None);
+    assert!(before == server.export().await, "a list without changes stores nothing");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_missing_row_loses_only_the_traits_that_the_snapshot_has_set() {
+    let server = node_with(&[]).await;
+    identify(&server, "ada", json!({"firstName": "Ada", "city": "Bern"})).await;
+    night(&server, &with_ada("gold", "no"), "");
+    identify(&server, "bob", json!({"plan": "staff"})).await;
+    let run = night(&server, "cleo,cleo@shop.example,,Cleo,\n", "--missing clear");
+    assert_eq!(run["snapshot"], json!({"new": 0, "changed": 1, "unchanged": 0, "missing": 2}));
+    assert_eq!(run["removed"], json!({"messages": 3, "traitsCleared": 3, "postponed": 0}));
+    let ada = json!({"firstName": "Ada", "city": "Bern", "email": "ada@shop.example"});
+    assert_eq!(traits(&server, "ada").await, ada);
+    assert_eq!(consents(&server, "user_id:ada").await, json!({"mail": false}));
+    assert_eq!(traits(&server, "bob").await, json!({"plan": "staff", "email": "bob@shop.example"}));
+    assert_eq!(traits(&server, "cleo").await.get("plan"), None);
+    undo(&server, &run, "");
+    assert_eq!(traits(&server, "ada").await["plan"], "gold");
+    assert_eq!(night(&server, &with_ada("gold", "no"), "")["snapshot"]["unchanged"], 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_doubtful_file_clears_nothing() {
+    let server = node_with(&[]).await;
+    night(&server, &with_ada("gold", ""), "");
+    let before = server.export().await;
+    let short = "ada,ada@shop.example,silver,Ada,\n";
+    bad_night(&server, short, "", "the file lacks 2 of the 3 rows");
+    bad_night(&server, "", "", "the file lacks 3 of the 3 rows");
+    bad_night(&server, &with_ada("gold", "maybe"), "", "no missing row is cleared");
+    bad_night(&server, short, "--constant event=Seen", "line 2 is no contact");
+    for scope in ["ingest", "profiles:masked"] {
+        let flags = format!("--token {}", token(&server, scope).await);
+        bad_night(&server, short, &flags, "profiles:read");
+    }
+    assert!(before == server.export().await);
+    night(&server, short, "--missing keep");
+    assert_eq!(traits(&server, "ada").await["plan"], "silver");
+    assert_eq!(traits(&server, "bob").await["plan"], "basic");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_grant_lifts_no_refusal_and_a_new_refusal_is_never_lost() {
+    let server = node_with(&[]).await;
+    let grant = json!({"granted": true});
+    for (cell, is_granted_after, expected) in [
+        ("yes", false, true),
+        ("no", false, false),
+        ("yes", false, false),
+        ("no", true, true),
+        // The same refusal is no news. It is one after a night without it.
+        ("no", false, true),
+        ("", false, true),
+        ("no", false, false),
+    ] {
+        night(&server, &with_ada("gold", cell), "");
+        if is_granted_after {
+            call(&server, "PUT /v1/profiles/user_id:ada/consents/mail", grant.clone()).await;
+        }
+        assert_eq!(consents(&server, "user_id:ada").await, json!({"mail": expected}), "{cell}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_person_stays_out_also_with_a_later_time_and_after_a_restore() {
+    let target = Target::new();
+    let server = target.start().await;
+    night(&server, &with_ada("gold", ""), "");
+    erase(&server, "e", "user_id:ada", "forget").await;
+    let state = call(&server, "GET /v1/import-snapshots/members", Value::Null).await;
+    assert!(!state.to_string().contains("ada@") && state.to_string().contains("bob@"), "{state}");
+    next_point(&server).await;
+    let restored = target.restore("", 3).await;
+    until_erased(&restored).await;
+    for node in [&server, &restored] {
+        let flags = format!("--constant timestamp={}", jiff::Timestamp::now());
+        let text = bad_night(node, &with_ada("silver", ""), &flags, "0 accepted");
+        assert!(text.contains("1 new, 0 changed, 2 unchanged, 0 missing"), "{text}");
+        assert!(!is_known(node, "user_id:ada").await);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_state_follows_an_undo_and_outlasts_retention_but_no_page_can_write_it() {
+    let server = node_with(&[]).await;
+    let first = night(&server, &with_ada("gold", ""), "");
+    night(&server, &with_ada("silver", ""), "");
+    undo(&server, &first, "");
+    night(&server, &with_ada("silver", ""), "");
+    assert_eq!(traits(&server, "ada").await["firstName"], "Ada");
+
+    // The same marks in old messages, as after a year.
+    let state = call(&server, "GET /v1/import-snapshots/members", Value::Null).await;
+    let aged = node_with(&[]).await;
+    let old = state["messages"].as_array().unwrap().iter().map(|one| {
+        let login = one["keys"][0].as_str().unwrap().trim_start_matches("user_id:");
+        let context = json!({"importSnapshot": one["mark"], "ip": "expired-detail"});
+        let members = json!({"type": "identify", "userId": login, "traits": one["traits"], "context": context});
+        event("", 300, members)
+    });
+    let old = Vec::from_iter(old);
+    send(&aged, &old).await;
+    assert_eq!(sweep(&aged, "--interactions 100")["reduced"], old.len());
+    assert_eq!(night(&aged, &with_ada("silver", ""), "")["snapshot"]["unchanged"], 3);
+
+    let page = node_with(&[]).await;
+    let sent = page.http().post(page.url("/v1/batch")).basic_auth(WRITE_KEY_PUBLIC, Some(""));
+    assert!(sent.json(&json!({"batch": old})).send().await.unwrap().status().is_success());
+    assert_eq!(night(&page, &with_ada("silver", ""), "")["snapshot"]["new"], 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn profiles_equal_the_last_of_random_lists_on_any_node_of_a_layout() {
+    let mut nodes = [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
+    form_cluster(&mut nodes.each_mut()).await.unwrap();
+    apply_layout(&nodes[0], 1).unwrap();
+    let mut random = StdRng::seed_from_u64(103);
+    for round in 0..12 {
+        let mut rows = String::new();
+        let mut expected = BTreeMap::new();
+        for person in 0..8 {
+            // Half of them have no login.
+            let login = if person % 2 == 0 { format!("u{person}") } else { String::new() };
+            let email = format!("p{person}@shop.example");
+            let plan = ["active", "paused", ""][random.random_range(0..3)];
+            let is_listed = round == 0 || random.random_bool(0.7);
+            if is_listed {
+                rows += &format!("{login},{email},{plan},,\n");
+            }
+            expected.insert(email, Some(plan).filter(|plan| is_listed && !plan.is_empty()));
+        }
+        night(&nodes[round % 3], &rows, "--missing clear");
+        for (email, plan) in expected {
+            let line = format!("GET /v1/profiles/email:{email}?consistency=strong");
+            let found = call(&nodes[0], &line, Value::Null).await;
+            assert_eq!(found["traits"]["plan"].as_str(), plan, "{email} in round {round}");
+        }
+    }
+}
