@@ -20,7 +20,7 @@ Options:
   --json FILE        write the results, after each benchmark
   --resume           keep the results in that file, and measure only the benchmarks that it lacks
   --history FILE     append the results as one line
-  --report FOLDER    write benchmarks.md and its pictures
+  --report FOLDER    write benchmarks.md, its pictures, and the figures in ../README.md
   --before FILE      compare the report with earlier results
   --against PROGRAM  the earlier program of `compare`
   -- ARGUMENT...     the arguments of a script, in place of those in brackets

@@ -16,7 +16,7 @@ use crate::harness::filter::Selected;
 use crate::harness::options::Options;
 use crate::harness::{conditions, machine, program, scripts};
 use crate::results::run::Run;
-use crate::results::{markdown, pictures};
+use crate::results::{markdown, pictures, readme};
 use crate::servers::stage::Stage;
 
 /// The benchmarks of a run, and its files.
@@ -126,6 +126,7 @@ async fn measure_all(request: &Request, dir: &Path, run: &mut Run) -> Result<(),
     for selected in &request.selected {
         let (begun, name) = (Instant::now(), selected.benchmark.name);
         eprintln!("{name}, after {:.1} minutes", run.conditions.minutes);
+        eprintln!("{}", selected.benchmark.note);
         let outcome = measure_one(request, selected, dir, &mut stage).await;
         run.conditions.minutes += begun.elapsed().as_secs_f64() / 60.0;
         match outcome {
@@ -196,5 +197,11 @@ fn write_report(folder: &Path, run: &Run, before: Option<&Run>) -> Result<(), St
     let text = markdown::report(run, before, &ALL, &pictures);
     std::fs::write(&page, text).map_err(|error| failed(&page, error))?;
     eprintln!("wrote {} and {} pictures", page.display(), pictures.len());
+    let front = folder.join("../README.md");
+    let earlier = std::fs::read_to_string(&front).unwrap_or_default();
+    if let Some(text) = readme::with_figures(&earlier, run) {
+        std::fs::write(&front, text).map_err(|error| failed(&front, error))?;
+        eprintln!("wrote the figures in {}", front.display());
+    }
     Ok(())
 }

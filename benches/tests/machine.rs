@@ -21,6 +21,7 @@ fn results_are_not_changes_of_a_commit() {
     };
     let source = ["benches/src/lib.rs"];
     let results = [
+        "README.md",
         "benches/history.ndjson",
         "benches/results/full.json",
         "docs/benchmarks.md",

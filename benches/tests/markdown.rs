@@ -2,14 +2,75 @@
 
 #![allow(clippy::unwrap_used)]
 
+use acquaint_benches::benchmarks::{ALL, SETS};
 use acquaint_benches::results::markdown::report;
+use acquaint_benches::results::readme::with_figures;
 use acquaint_benches::results::row::{Figure, Row};
 use acquaint_benches::results::run::{Conditions, Run};
 use acquaint_benches::results::text::{digits, duration, grouped, lines, number};
 
+fn published() -> Run {
+    Run::read(&acquaint_testing::repository().join("benches/results/full.json")).unwrap()
+}
+
+/// The published run, with invented rows of live traffic.
+fn with_live_traffic() -> Run {
+    let mut run = published();
+    run.rows.retain(|row| !["live", "latency"].contains(&row.benchmark()));
+    run.rows.extend([
+        Row::new("live/sustained", "visits", "messages/s", 1_000.0)
+            .beside("PostgreSQL with search indexes and equal memory", 4_000.0),
+        Row::new("live/lookups", "p99", "µs", 1_500.0).beside("the node without traffic", 500.0),
+        Row::new("latency/bulk", "p99", "µs", 900.0),
+    ]);
+    run
+}
+
+#[test]
+fn live_traffic_leads_a_report_that_lacks_nothing() {
+    let text = report(&with_live_traffic(), None, &ALL, &[]);
+    let headings: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("## ")).collect();
+    assert_eq!(headings[..3], ["Live traffic", "Lookups beside other work", "Ratios"]);
+    assert!(text.contains("| visits | **1,000** messages/s | **0.250** × PostgreSQL"), "{text}");
+    assert!(!text.contains("The run lacks") && !text.contains("## Console"), "{text}");
+
+    let (_, full) = SETS.iter().find(|(name, _)| *name == "full").unwrap();
+    for name in text.lines().filter_map(|line| line.strip_prefix("`make bench ONE=")) {
+        assert!(full.contains(&name.trim_end_matches("`:")), "{name}");
+    }
+}
+
+#[test]
+fn a_report_names_what_is_not_from_its_run() {
+    let mut run = with_live_traffic();
+    run.rows.retain(|row| row.benchmark() != "sizes");
+    run.conditions.settings = vec![("live".into(), "commit = other".into())];
+    let text = report(&run, None, &ALL, &[]);
+    assert!(text.contains(&format!("one run of commit {}", run.conditions.commit)), "{text}");
+    assert!(text.contains("`live` was measured apart from it (commit = other)."), "{text}");
+    assert!(text.contains("The run lacks these benchmarks: `sizes`."), "{text}");
+}
+
+#[test]
+fn only_a_run_with_all_headlines_replaces_the_figures_of_the_readme() {
+    let readme = std::fs::read_to_string(acquaint_testing::repository().join("README.md")).unwrap();
+    let mut run = with_live_traffic();
+    let text = with_figures(&readme, &run).unwrap();
+    let rows: Vec<&str> = text.lines().skip_while(|line| !line.starts_with("| workload")).collect();
+    assert!(rows[2].contains("| 1,000 messages/s | 0.250 × "), "{text}");
+    assert!(rows[3].contains("| 1.50 ms | 3.00 × "), "{text}");
+    assert_eq!(text.split_once("<!--").unwrap().0, readme.split_once("<!--").unwrap().0);
+    assert_eq!(text.rsplit_once("-->").unwrap().1, readme.rsplit_once("-->").unwrap().1);
+    assert_eq!(with_figures(&text, &run).unwrap(), text);
+
+    assert_eq!(with_figures("# Another project", &run), None);
+    run.rows.retain(|row| row.id != "live/lookups");
+    assert_eq!(with_figures(&readme, &run), None);
+}
+
 #[test]
 fn a_report_names_the_unequal_conditions_of_its_runs() {
-    let now = Run::read(&acquaint_testing::repository().join("benches/results/full.json")).unwrap();
+    let now = published();
     let warning = |change: fn(&mut Conditions)| {
         let mut before = now.clone();
         change(&mut before.conditions);

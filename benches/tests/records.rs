@@ -121,6 +121,6 @@ fn a_resumed_run_measures_only_its_missing_benchmarks() {
     assert_eq!(ids(), ["floors/fdatasync", "identity/unmerge"]);
     assert_eq!(Run::read(&json).unwrap().rows[0], kept);
     let page = fs::read_to_string(folder.join("benchmarks.md")).unwrap();
-    assert!(page.contains("## Floors of the machine") && page.contains("| a fact separates"));
+    assert!(page.contains("## Cost of identity") && page.contains("| a fact separates"));
     assert!(!page.contains("## Lookups"), "{page}");
 }

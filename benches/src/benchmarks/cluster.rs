@@ -21,9 +21,9 @@ use crate::servers::peers::{etcd_puts, if_installed};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "cluster",
     heading: "Three nodes",
-    note: "Three processes on this machine, which share its cores and its disk, so three nodes do \
-           the work of one three times. They have a tenth of the profiles. Connections are spread \
-           over the nodes. Counts are for one message, and add up all nodes.",
+    note: "The three nodes share the cores and the disk of one machine, which therefore does the \
+           work of one node three times. They have a tenth of the profiles, and the clients are \
+           spread over them. Counts in parentheses are for one message, and add up all nodes.",
     parts: || {
         [names(LOADS.map(|(id, ..)| id)), names(["one-group", "workspaces", "live"])].concat()
     },

@@ -17,8 +17,8 @@ use crate::servers::{backlog, jobs};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "growth",
     heading: "Growth",
-    note: "The nodes of both sizes have the same caches. The node with a small block cache keeps \
-           its cache of responses, and reads through the file system's cache, which is warm.",
+    note: "One node loads the population, and another one ten times as many profiles. Both have \
+           the same caches.",
     parts: || names(["profiles", "merge", "small-cache"]),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };

@@ -14,14 +14,11 @@ use crate::servers::stage::Stage;
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "ingest",
     heading: "Ingest",
-    note: "Each answer means that the message is on disk, and that identity and lookups have it. A \
-           request carries one batch. Messages of known people have random days, so most are new \
-           evidence and take a second round of consensus. Those on the same day take one, like all \
-           messages of a visit after its first. Each turn of eight channels has new people, and most \
-           of its single messages are first contacts. PostgreSQL receives these messages without \
-           placeholders and shared devices, which the node has to detect. A mixed load has lookups \
-           of all customers and single messages about them on the same connections. Batches of 10 \
-           and 1,000 are only in the picture.",
+    note: "These are rates of a burst. An answer means that the message is on disk, and that \
+           identity and lookups have it. Most messages of known people are from a new day, and \
+           take a second round of consensus. Those on the same day take one round, like all \
+           messages of a visit after its first. The load of eight channels has placeholders and \
+           shared devices, which the node has to detect. PostgreSQL receives it without them.",
     parts: || {
         let ingests = loads().map(|(workload, _, clients)| id(workload, clients));
         ingests.chain(MIXED.map(|(id, ..)| id.to_owned())).chain(["disk".to_owned()]).collect()

@@ -20,9 +20,10 @@ use crate::servers::node::{Floor, Node};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "latency",
     heading: "Lookups beside other work",
-    note: "2,000 lookups a second of all customers, among half of the profiles, each timed from \
-           its actual start. The work is repeated for as long as they last. Beside constant bytes, \
-           the node has 20 lookups a second, so that its work yields in the same way.",
+    note: "A node with half of the profiles answers 2,000 lookups a second, each timed from its \
+           actual start, while it repeats other work. A server of constant bytes beside the same \
+           work shows how much that slows any program on these cores. The node then still gets 20 \
+           lookups a second, so that its work yields in the same way.",
     parts: || names(SIDES.map(|(id, ..)| id)),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };

@@ -31,12 +31,14 @@ use crate::servers::peers::{self, POSTGRES_INDEXED, Peer, PostgresWrite, Write, 
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "live",
     heading: "Live traffic",
-    note: "A hundredth of the profiles, with histories of 4 to 2,000 interactions and a median of \
-           100. Ten segments and three computed traits are enabled. In the sustained rate, 256 \
-           customers visit at once, and the next event of a visit waits until search and segments \
-           have the last one. The node's time ends when it is idle. PostgreSQL keeps the indexes of \
-           the search, and no segments. The cost of a click is the node's processor time until \
-           search and segments have it. Counts are for one message.",
+    note: "This load is the closest to a shop. There is one customer for every hundred profiles \
+           of the run, with a history of 4 to 2,000 interactions and a median of 100. The node \
+           keeps ten segments and three computed traits. In the first row, 256 customers visit at \
+           once, and the next event of a visit waits until search and segments have the last one. \
+           The time of the node ends when it is idle. PostgreSQL keeps search indexes, but no \
+           segments. The lookups arrive 2,000 times a second. The cost of a click is the node's \
+           processor time until search and segments have it. The counts in parentheses are for \
+           one message.",
     parts: || {
         let clicks = HISTORIES.map(click_id);
         ["sustained", "lookups"].map(str::to_owned).into_iter().chain(clicks).collect()

@@ -13,7 +13,8 @@ use crate::servers::stage::Stage;
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "lookups",
     heading: "Lookups",
-    note: "Constant bytes are an HTTP server that computes nothing, with answers of the same length.",
+    note: "A node caches its answers, so the first lookup of a customer costs more than a later \
+           one. Each turn over all customers asks for other ones, unless its row says otherwise.",
     parts: || names(LOOKUPS.map(|(id, ..)| id)),
     task: Task::Shared(|bench, stage| Box::pin(measure(bench, stage))),
 };

@@ -1,4 +1,4 @@
-//! All benchmarks, in the order in which they run and stand in the report.
+//! All benchmarks, in the order in which they run.
 
 mod cluster;
 mod compare;
@@ -25,7 +25,7 @@ use crate::harness::benchmark::Benchmark;
 use crate::harness::filter::Set;
 
 /// The first five share their servers. Those that write much come last among them.
-pub const ALL: [Benchmark; 32] = [
+pub const ALL: [Benchmark; 33] = [
     population::BENCHMARK,
     lookups::BENCHMARK,
     conversations::BENCHMARK,
@@ -43,6 +43,7 @@ pub const ALL: [Benchmark; 32] = [
     floors::BENCHMARK,
     sizes::BENCHMARK,
     search::BENCHMARK,
+    scripted::ACCURACY,
     scripted::DUPLICATES,
     scripted::SEGMENTS,
     scripted::ERASURE,
@@ -97,6 +98,7 @@ pub const SETS: [Set; 2] = [
             "floors",
             "sizes",
             "search",
+            "accuracy",
             "duplicates",
             "segments",
             "erasure",

@@ -8,8 +8,9 @@ use crate::servers::stage::Stage;
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "population",
     heading: "Population",
-    note: "A customer has three identifiers and four interactions. Another 512 have nine anchors \
-           and 24 interactions. Lookups, conversations, fixed rates and ingest follow on these servers.",
+    note: "Most benchmarks use this population. A customer has three identifiers and four \
+           interactions. Another 512 customers have 24 interactions under nine anchors, which are \
+           the identifiers that messages are stored under.",
     parts: Vec::new,
     task: Task::Shared(|bench, stage| Box::pin(measure(bench, stage))),
 };

@@ -9,9 +9,9 @@ use crate::servers::node::{self, Floor, Node};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "rates",
     heading: "At a fixed rate",
-    note: "The p99 at half of the node's highest rate, in an open loop: latency counts from the \
-           intended start, so that a stall is charged to every request that it delays. Connections \
-           of the generator that are themselves woken more than 2 ms late count that, too.",
+    note: "The value is the p99 at half of the node's highest rate. Latency counts from the \
+           intended start of a request, so a stall counts for every request that it delays. So \
+           does a late start by the load generator itself.",
     parts: || names(["lookup", "context", "preferences", "message"]),
     task: Task::Shared(|bench, stage| Box::pin(measure(bench, &stage.node))),
 };

@@ -11,14 +11,44 @@ const fn script(
     Benchmark { name, heading, note, parts: Vec::new, task: Task::Script { path, arguments } }
 }
 
+pub(super) const ACCURACY: Benchmark = script(
+    ["accuracy", "Accuracy of identity"],
+    "benches/accuracy.py",
+    &[],
+    "\
+A new workspace with the standard rules receives the 30,000 messages of a generated shop with 1,000
+customers. The shop has kiosks, shared tablets and mailboxes, typing errors and recycled phone
+numbers. It is synthetic, so [score](guides/scoring.md) your own data too. The figures do not depend
+on the machine. These commands repeat the first row:
+
+```sh
+acquaint generate --customers 1000 --out shop.ndjson --truth truth.csv
+sed '1s/customer/person_id/' truth.csv > persons.csv
+echo ns,value,owners > owners.csv
+acquaint serve --data-dir accuracy-data & sleep 5
+acquaint import shop.ndjson
+acquaint identity score --truth persons.csv --owners owners.csv
+```
+
+The generator does not name the owners of identifiers, so ignore the lines `Oracle` and `Bound`.
+
+- *Precision* is the share of the pairs of messages in one profile that are from one person.
+- *Recall* is the share of the pairs of messages from one person that are in one profile. It cannot
+  reach 1, because some visits have nothing that names their customer.
+- A person is *mixed* if any of their messages is in a profile with a message of someone else. One
+  anonymous search at a kiosk is enough, so the second row scores the same profiles without the
+  messages from kiosks and staff tablets.
+- In the third row, the site and the app send with a public key, and prove no login.",
+);
 pub(super) const DUPLICATES: Benchmark = script(
     ["duplicates", "Duplicates"],
     "benches/duplicates/run.sh",
     &["febrl", "match=50000", "scale=100000"],
-    "A node with its defaults beside Splink with [one configuration](../benches/duplicates/peer.py). \
-     Neither sees labels. Precision and recall are pairwise. Many duplicates in FEBRL have another \
-     first name or birth date. The matcher allows for relatives, so it never merges these in bulk. \
-     The FEBRL records were in view during its development.",
+    "A node with its defaults is compared with Splink in \
+     [one configuration](../benches/duplicates/peer.py), and neither sees labels. Precision and \
+     recall are pairwise. Many duplicates in the public FEBRL data have another first name or birth \
+     date. The matcher allows for relatives, so it never merges these in bulk. The FEBRL records \
+     were in view during its development.",
 );
 pub(super) const SEGMENTS: Benchmark = script(
     ["segments", "Segments"],

@@ -15,7 +15,8 @@ use crate::servers::node::{Node, memory_bytes};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "sizes",
     heading: "Sizes",
-    note: "The directory includes the search index and the measures.",
+    note: "The customers of this store have longer histories than those of the population. Its \
+           size includes the search index and the measures.",
     parts: Vec::new,
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };
@@ -27,10 +28,7 @@ const POLL: Duration = Duration::from_millis(20);
 
 /// Measures a stream of many channels, whose customers have long histories.
 async fn measure(bench: &Bench<'_>) -> Result<(), String> {
-    let (name, messages) = match stream::omnichannel(usize::MAX) {
-        Some(messages) => ("omnichannel stream", messages),
-        None => ("generated stream", stream::sample(CUSTOMERS, usize::MAX)),
-    };
+    let messages = stream::sample(CUSTOMERS, usize::MAX);
     let mut node = Node::start(&binary(), CACHE_BYTES).await?;
     import(&node.server, &messages, ImportOptions { batch_messages: 500, in_flight: 2 }).await;
     node.idle(bench.options.time).await?;
@@ -38,7 +36,7 @@ async fn measure(bench: &Bench<'_>) -> Result<(), String> {
     node.stop().await?;
     let [json, disk, peak] =
         [json_bytes(&messages), node.bytes_on_disk(), peak].map(|bytes| bytes as f64 / 1e6);
-    let title = format!("{name} of {} messages, after a clean stop", messages.len());
+    let title = format!("a generated shop of {} messages, after a clean stop", messages.len());
     bench.record(Row::new("disk", &title, "MB", disk).beside("the messages as JSON", json));
     let row = Row::new("what-if", "`acquaint identity what-if`", "s", took.as_secs_f64());
     bench.record(row.details([("memory, MB", peak)]));

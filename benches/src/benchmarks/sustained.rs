@@ -24,8 +24,10 @@ use crate::servers::stage::Stage;
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "sustained",
     heading: "Sustained ingest",
-    note: "One long turn. Its time ends when compactions, search and measures have caught up; for \
-           PostgreSQL, after `VACUUM ANALYZE` and a checkpoint.",
+    note: "Size a node for bulk loads by these rates. Each contender has one long turn, so there \
+           is no range, and a drift of the machine can meet one of them alone. The time of the \
+           node ends when compactions, search and measures have caught up. That of PostgreSQL \
+           ends after `VACUUM ANALYZE` and a checkpoint.",
     parts: || names(["full", "core"]),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };

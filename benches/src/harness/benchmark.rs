@@ -13,13 +13,13 @@ use crate::servers::stage::Stage;
 /// A running benchmark.
 pub(crate) type Measuring<'a> = Pin<Box<dyn Future<Output = Result<(), String>> + 'a>>;
 
-/// A set of rows, which is one table of the report.
+/// A set of rows with one method.
 #[derive(Clone, Copy)]
 pub struct Benchmark {
     /// The first word of its filters and of the ids of its rows.
     pub name: &'static str,
     pub heading: &'static str,
-    /// The method, for the report.
+    /// The method, for the terminal and the report.
     pub note: &'static str,
     /// The parts that a filter can select. One without parts runs whole.
     pub parts: fn() -> Vec<String>,

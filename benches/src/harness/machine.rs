@@ -10,7 +10,8 @@ use super::options::Options;
 /// The name of the measured program among the versions.
 pub(crate) const PROGRAM: &str = "acquaint";
 /// Git pathspecs that exclude the files that the benchmarks write.
-const WITHOUT_RESULTS: [&str; 4] = [
+const WITHOUT_RESULTS: [&str; 5] = [
+    ":!README.md",
     ":!benches/history.ndjson",
     ":!benches/results",
     ":!docs/benchmarks.md",

@@ -26,7 +26,7 @@ pub struct Options {
 pub(crate) const VARIABLES: [&str; 3] = ["BENCH_PROFILES", "BENCH_SECONDS", "BENCH_ROUNDS"];
 /// The version of the workloads and of their measurement. Raise it with each change after which
 /// earlier ratios are not comparable.
-pub(crate) const METHOD: u32 = 3;
+pub(crate) const METHOD: u32 = 4;
 /// The cache size of a single node's store, and of the shared buffers of PostgreSQL.
 pub(crate) const CACHE_BYTES: u64 = 256 << 20;
 /// The default size of the cache of responses. It is not configured, because the first release has

@@ -4,87 +4,72 @@ use std::fmt::Write;
 
 use super::pictures::Picture;
 use super::prose;
-use super::row::Row;
+use super::row::{NODE, Row};
 use super::run::{Conditions, Run};
-use super::text::{self, digits, duration, grouped, number, percent, spread_text};
+use super::sections::{LEADING, OTHERS, RATIOS, Section};
+use super::text::{self, digits, duration, grouped, number, spread_text};
 use crate::harness::benchmark::Benchmark;
 use crate::harness::machine::PROGRAM;
-use crate::servers::peers::{
-    ETCD_PUT, POSTGRES_CONVERSATION, POSTGRES_EQUAL, POSTGRES_INDEXED, POSTGRES_LOOKUP,
-    POSTGRES_MERGE,
-};
 
 const BOLD: &str = "**";
 const NONE: &str = "–";
 
-/// The ratios for judging changes: a row, another contender and a description.
-const RATIOS: [(&str, &str, &str); 15] = [
-    ("lookups/hot", "constant bytes", "hot lookup / constant bytes"),
-    ("lookups/hot", POSTGRES_LOOKUP, "hot lookup / PostgreSQL join"),
-    (
-        "lookups/mid-conversation",
-        "constant bytes",
-        "mid-conversation lookup, nine anchors / constant bytes",
-    ),
-    (
-        "ingest/new-and-known/100",
-        POSTGRES_MERGE,
-        "batches of 100, new and known people / PostgreSQL resolve-and-merge",
-    ),
-    (
-        "ingest/known/1",
-        POSTGRES_MERGE,
-        "single messages, 64 clients / PostgreSQL resolve-and-merge",
-    ),
-    ("ingest/known/one-client", "fdatasync", "one client, one message at a time / fdatasync"),
-    ("cluster/singles", ETCD_PUT, "three nodes, single messages / etcd put"),
-    ("identity/resolve", "hash map of identifiers", "identity in memory / hash map of identifiers"),
-    ("lookups/uniform", POSTGRES_LOOKUP, "lookup of all customers / PostgreSQL join"),
-    ("lookups/uniform-again", POSTGRES_LOOKUP, "the same, each asked for before"),
-    ("sustained/full", POSTGRES_MERGE, "sustained ingest / PostgreSQL resolve-and-merge"),
-    ("sustained/full", POSTGRES_INDEXED, "sustained ingest / PostgreSQL with search indexes"),
-    ("sustained/core", POSTGRES_EQUAL, "sustained ingest without search and measures / PostgreSQL"),
-    ("live/sustained", POSTGRES_INDEXED, "live traffic / PostgreSQL with search indexes"),
-    ("conversations/lookup", POSTGRES_CONVERSATION, "a message and its lookup / PostgreSQL"),
-];
-
-/// The whole report, with a table for each of the benchmarks that has rows.
+/// The whole report, with a table for each of its sections that has rows.
 pub fn report(
     run: &Run,
     before: Option<&Run>,
     benchmarks: &[Benchmark],
     pictures: &[Picture],
 ) -> String {
-    let mut text = prose::OPENING.to_owned();
-    machine(&mut text, &run.conditions, before.map(|before| &before.conditions));
+    let sections = |text: &mut String, sections: &[Section]| {
+        for section in sections {
+            let (name, rows) = (section.benchmark, section.rows(run));
+            let benchmark = benchmarks.iter().find(|one| one.name == name && !rows.is_empty());
+            let Some(Benchmark { heading, note, .. }) = benchmark else { continue };
+            let _ = write!(text, "\n## {heading}\n\n{note}\n\n`make bench ONE={name}`:\n");
+            table(text, &rows, before);
+            for picture in pictures.iter().filter(|picture| picture.benchmark == name) {
+                let _ = write!(text, "\n![{}](pictures/{})\n", picture.alternative, picture.file);
+            }
+        }
+    };
+    let mut text = opening(run);
+    sections(&mut text, &LEADING);
     ratios(&mut text, run, before);
-    text.push_str(prose::READING);
-    for Benchmark { name, heading, note, .. } in benchmarks {
-        let own = run.rows.iter().filter(|row| row.benchmark() == *name);
-        let rows: Vec<&Row> = own.filter(|row| !is_only_drawn(row)).collect();
-        if rows.is_empty() {
-            continue;
-        }
-        let _ = write!(text, "\n## {heading}\n\n{note}\n\n`make bench ONE={name}`:\n");
-        table(&mut text, &rows, before);
-        for picture in pictures.iter().filter(|picture| picture.benchmark == *name) {
-            let _ = write!(text, "\n![{}](pictures/{})\n", picture.alternative, picture.file);
-        }
-    }
+    sections(&mut text, &OTHERS);
     text.push_str(prose::ACCURACY);
+    text.push_str(prose::METHOD);
+    machine(&mut text, &run.conditions, before.map(|before| &before.conditions));
     text
 }
 
-/// Whether the picture of ingest shows this row in place of the table.
-fn is_only_drawn(row: &Row) -> bool {
-    row.benchmark() == "ingest" && matches!(row.id.rsplit('/').next(), Some("10" | "1000"))
-}
-
-fn pairs(text: &mut String, head: &str, pairs: &[(String, String)]) {
-    let _ = write!(text, "\n| {head} |  |\n|---|---|\n");
-    for (name, value) in pairs {
-        let _ = writeln!(text, "| {name} | {} |", value.replace('|', "/"));
+/// The origin of the figures. A benchmark that was measured apart from the run has its own
+/// conditions among the settings, under its name.
+fn opening(run: &Run) -> String {
+    let Conditions { commit, date, machine, settings, .. } = &run.conditions;
+    let mut text = format!(
+        "# Benchmarks\n\n\
+         `make bench` writes this page. Its tables are from one run of commit {commit} on {}, with \
+         {} profiles on one machine with {} cores.\n",
+        date.split('T').next().unwrap_or(date),
+        grouped(run.conditions.profiles as f64),
+        machine.cores,
+    );
+    let mut missing = Vec::new();
+    for section in LEADING.iter().chain(&OTHERS) {
+        let name = section.benchmark;
+        if section.rows(run).is_empty() {
+            missing.push(format!("`{name}`"));
+        } else if let Some((_, own)) = settings.iter().find(|(of, _)| of == name) {
+            let _ = writeln!(text, "The benchmark `{name}` was measured apart from it ({own}).");
+        }
     }
+    if !missing.is_empty() {
+        let _ = writeln!(text, "The run lacks these benchmarks: {}.", missing.join(", "));
+    }
+    text + "\n[`full.json`](../benches/results/full.json) has every result and setting, also those \
+            of backups, erasures, imports and the console.\nThe [method](#method) is at the end. \
+            [Measuring](operating/measuring.md) explains how to measure your own store.\n"
 }
 
 fn size(run: &Conditions) -> String {
@@ -149,13 +134,16 @@ fn machine(text: &mut String, run: &Conditions, before: Option<&Conditions>) {
         let run = format!("commit {}, {}; {}", before.commit, before.date, size(before));
         facts.push(("before".to_owned(), run));
     }
-    text.push_str("\n## Machine and versions\n");
-    pairs(text, "", &facts);
-    pairs(text, "settings", &[&run.settings[..], &run.switches].concat());
+    facts.extend(run.settings.iter().filter(|(name, _)| name == NODE).cloned());
+    facts.extend(run.switches.iter().cloned());
+    text.push_str("\n### Machine and versions\n");
+    let line = |(name, value): (String, String)| [Some(name), Some(value.replace('|', "/"))];
+    cells(text, ["condition", "value"], &facts.into_iter().map(line).collect::<Vec<_>>());
 }
 
 fn ratios(text: &mut String, run: &Run, before: Option<&Run>) {
     text.push_str("\n## Ratios\n");
+    text.push_str(prose::RATIOS);
     text.extend(before.and_then(|before| unequal_conditions(&run.conditions, &before.conditions)));
     let mut lines = Vec::new();
     for (id, other, what) in RATIOS {
@@ -165,12 +153,13 @@ fn ratios(text: &mut String, run: &Run, before: Option<&Run>) {
         let factor = now.zip(then).and_then(|(now, then)| now.factor_since(then));
         lines.push([
             Some(what.to_owned()),
+            Some(other.to_owned()),
             Some(now.map_or(NONE.into(), |ratio| spread_text(ratio, BOLD, digits))),
             then.map(|ratio| spread_text(ratio, "", digits)),
             factor.map(|factor| format!("{factor:.2}")),
         ]);
     }
-    cells(text, ["what", "ratio", "before", "factor"], &lines);
+    cells(text, ["what", "beside", "ratio", "before", "factor"], &lines);
 }
 
 fn table(text: &mut String, rows: &[&Row], before: Option<&Run>) {
@@ -185,8 +174,6 @@ fn table(text: &mut String, rows: &[&Row], before: Option<&Run>) {
             Some(text::node(row, BOLD)),
             latency.map(|latency| duration(latency.p50_us)),
             latency.map(|latency| duration(latency.p99_us)),
-            latency.map(|latency| duration(latency.p99_9_us)),
-            row.steal.map(percent),
             earlier.and_then(|one| one.node().spread()).map(|then| spread_text(then, "", number)),
             earlier.and_then(|one| row.factor_since(one)).map(|factor| format!("{factor:.2}")),
             (!others.is_empty()).then(|| others.join("<br>")),
@@ -198,8 +185,6 @@ fn table(text: &mut String, rows: &[&Row], before: Option<&Run>) {
         "node",
         "p50",
         "p99",
-        "p99.9",
-        "steal",
         "before",
         "factor of ratio",
         "ratio to the other (its value)",

@@ -7,6 +7,8 @@ pub mod change;
 pub mod markdown;
 pub mod pictures;
 mod prose;
+pub mod readme;
 pub mod row;
 pub mod run;
+mod sections;
 pub mod text;

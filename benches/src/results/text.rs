@@ -102,6 +102,6 @@ pub fn duration(micros: f64) -> String {
 }
 
 /// A share from 0 to 1.
-pub(super) fn percent(share: f64) -> String {
+fn percent(share: f64) -> String {
     format!("{:.0} %", share * 100.0)
 }

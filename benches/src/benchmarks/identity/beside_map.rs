@@ -48,7 +48,7 @@ pub async fn row(stream: &Stream, options: &Options) -> Result<Row, String> {
         ready(Ok(Sample { latency, ..Sample::new(resolved.messages_per_second()) }))
     });
     let map = Contender::new(HASH_MAP, |_| ready(Ok(Sample::new(floor_rate.get()))));
-    let title = format!("the {}, in memory", stream.name);
-    let heading = Heading { id: "resolve", title: &title, unit: "messages/s", connections: 1 };
+    let title = "a generated shop, in memory";
+    let heading = Heading { id: "resolve", title, unit: "messages/s", connections: 1 };
     measure(heading, vec![engine, map], options.rounds).await
 }

@@ -34,9 +34,9 @@ use crate::results::row::{Figure, NODE, Row};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "identity",
     heading: "Cost of identity",
-    note: "The resolver on one thread, without log and network. The stream is replicated to as many \
-           identifiers as there are profiles. Latencies are those of a command of 1,000 messages. \
-           [Sizes](#sizes) has the memory of `what-if`.",
+    note: "The resolver runs on one thread, without log and network. Its stream is repeated until \
+           it has as many identifiers as the run has profiles. Latencies are those of a command \
+           of 1,000 messages.",
     parts: || names(["memory", "resolve", "group", "repair", "unmerge"]),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };

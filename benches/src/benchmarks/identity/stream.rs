@@ -1,5 +1,4 @@
-//! The input of the identity benchmarks: the omnichannel stream or a generated one, replicated to
-//! any size.
+//! The input of the identity benchmarks: a generated stream, replicated to any size.
 //!
 //! - Each replica has its own identifiers, with the names, days and links of the original. Blocked
 //!   values (`guest`, the zero UUID) are the same in all replicas, as in real streams.
@@ -28,20 +27,15 @@ pub struct Message {
 
 /// A stream that can be replicated to any size.
 pub struct Stream {
-    /// The source of the messages, for reports.
-    pub name: &'static str,
     messages: Vec<Message>,
     /// Distinct identifiers of one replica.
     pub identifiers: usize,
 }
 
 impl Stream {
-    /// The omnichannel stream if it is present, otherwise a generated one.
+    /// The messages of a generated shop.
     pub fn load() -> Self {
-        let (name, values) = match stream::omnichannel(usize::MAX) {
-            Some(values) => ("omnichannel stream", values),
-            None => ("generated stream", stream::sample(CUSTOMERS, usize::MAX)),
-        };
+        let values = stream::sample(CUSTOMERS, usize::MAX);
         let messages: Vec<Message> =
             values.iter().filter_map(sample::message).map(Message::of).collect();
         let mut ids: Vec<IdentifierId> = messages
@@ -50,7 +44,7 @@ impl Stream {
             .collect();
         ids.sort_unstable();
         ids.dedup();
-        Self { name, messages, identifiers: ids.len() }
+        Self { messages, identifiers: ids.len() }
     }
 
     /// The standard rules for the namespaces of the stream.

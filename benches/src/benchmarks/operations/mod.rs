@@ -18,7 +18,7 @@ use crate::harness::benchmark::{Bench, Benchmark, Task, names};
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "operations",
     heading: "Cluster operations",
-    note: "Three nodes with six groups on one machine. Separate machines were never measured.",
+    note: "Three nodes with six groups run on one machine. Separate machines were never measured.",
     parts: || names(["idle", "fail-over", "planned", "catch-up"]),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };

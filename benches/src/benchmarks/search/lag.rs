@@ -40,7 +40,8 @@ pub(super) async fn measure(bench: &Bench<'_>, id: &str, workload: Workload) {
         ..Settings::new(workload, run)
     };
     let paced = settings(Pace::Rate(MESSAGES_PER_SECOND / BATCH as f64), 1);
-    let full = settings(Pace::Full, 2);
+    // The index would have to catch up with the messages of a warm-up, too.
+    let full = Settings { warm_up: Duration::ZERO, ..settings(Pace::Full, 2) };
 
     let (server, target) = loaded("[search]\nenabled = false\n", options.profiles).await;
     let [plain_paced, plain_full] = [send(&target, &paced).await, send(&target, &full).await];
@@ -52,7 +53,7 @@ pub(super) async fn measure(bench: &Bench<'_>, id: &str, workload: Workload) {
     let own_full = send(&target, &full).await;
     let began = Instant::now();
     until_found(&server, "last").await;
-    let caught_up = began.elapsed().as_secs_f64();
+    let caught_up = began.elapsed();
 
     let millis = |quantile| lags.at(quantile).as_secs_f64() * 1e3;
     let title = format!("{workload} at {MESSAGES_PER_SECOND}/s: the lag of the index");
@@ -66,10 +67,11 @@ pub(super) async fn measure(bench: &Bench<'_>, id: &str, workload: Workload) {
         .details(details(&own_paced))
         .beside(WITHOUT, plain_paced.latency.p99_us / 1e3);
     bench.record(row.details(details(&plain_paced)));
-    let title = format!("{workload} at full speed");
-    let row = Row::new(&format!("{id}/full"), &title, "messages/s", own_full.items_per_second)
+    let title = format!("{workload} at full speed, until the index has caught up");
+    let rate = own_full.items_per_second * options.time.div_duration_f64(options.time + caught_up);
+    let row = Row::new(&format!("{id}/caught-up"), &title, "messages/s", rate)
         .latency(&own_full.latency)
-        .details([("seconds until the index has caught up", caught_up)])
+        .details([("seconds after the last answer", caught_up.as_secs_f64())])
         .beside(WITHOUT, plain_full.items_per_second);
     bench.record(row.latency(&plain_full.latency));
 }

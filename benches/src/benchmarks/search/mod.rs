@@ -34,10 +34,10 @@ use scores::Scores;
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "search",
     heading: "Search",
-    note: "900 questions about generated customers, with a nickname, a misspelt street or the last \
-           digits of a number. A score is the share of the questions whose customer comes first. \
-           PostgreSQL answers them with full text and trigrams. Then follow the lag of a node's \
-           index, and its cost, with a fifth of the profiles.",
+    note: "The index answers 900 questions about generated customers, for example with a \
+           nickname, a misspelt street or the last digits of a number. A score is the share of \
+           the questions whose customer comes first. PostgreSQL answers them with full text and \
+           trigrams. The rows of ingest are from a node with a fifth of the profiles.",
     parts: || names(["judged", "lag/known", "lag/new"]),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };
