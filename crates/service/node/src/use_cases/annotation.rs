@@ -6,12 +6,15 @@ use acquaint_api::experience::{
 
 use super::Authorized;
 use super::authorized::Running;
+use super::forwarding::calls;
 use super::scopes::Admin;
 
 impl Authorized<Admin> {
-    /// The state of annotation.
-    pub fn annotation(&self) -> Running<'_, AnnotationStatusBody> {
-        Box::pin(self.node.annotations.status(&self.caller))
+    calls! {
+        /// The state of annotation.
+        annotation() -> AnnotationStatusBody = annotations.status;
+        /// Stops sending stored texts.
+        cancel_annotation_history() -> AnnotationStatusBody = annotations.cancel_history;
     }
 
     /// The volume of the stored texts without an annotation.
@@ -28,10 +31,5 @@ impl Authorized<Admin> {
         request: AnnotationHistoryRequest,
     ) -> Running<'_, AnnotationStatusBody> {
         Box::pin(self.node.annotations.annotate_history(&self.caller, request))
-    }
-
-    /// Stops sending stored texts.
-    pub fn cancel_annotation_history(&self) -> Running<'_, AnnotationStatusBody> {
-        Box::pin(self.node.annotations.cancel_history(&self.caller))
     }
 }

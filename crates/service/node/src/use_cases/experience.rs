@@ -11,56 +11,51 @@ use acquaint_replica::ReadGuarantee;
 use serde_json::Value;
 
 use super::Authorized;
-use super::authorized::{Reading, Running};
+use super::authorized::Reading;
+use super::forwarding::{calls, reads};
 use super::scopes::{Admin, ProfilesRead};
 
 impl Authorized<ProfilesRead> {
-    /// All computed traits.
-    pub fn computed_traits<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, ComputedTraitsBody> {
-        self.read(at, self.node.segments.computed_traits(&self.caller))
+    reads! {
+        /// All computed traits.
+        computed_traits() -> ComputedTraitsBody = segments.computed_traits;
+        /// One computed trait.
+        computed_trait(name: &str) -> ComputedTraitBody = segments.computed_trait;
+        /// All segments, with their sizes.
+        segments() -> SegmentsBody = segments.segments;
+        /// One segment.
+        segment(name: &str) -> SegmentBody = segments.segment;
+        /// The members that a segment would have.
+        preview_segment(request: &SegmentRequest) -> MembersBody = segments.preview_segment;
+        /// A page of the members of a segment.
+        members(name: &str, query: &MembersQuery) -> MembersBody = segments.members;
+        /// The typical member of a segment.
+        persona(name: &str) -> PersonaBody = segments.persona;
+        /// All measures of a population.
+        measures(query: &PopulationQuery) -> MeasuresBody = segments.measures;
+        /// One measure, with its parts.
+        measure(name: &str, query: &MeasureQuery) -> MeasureBody = segments.measure;
+        /// The customers behind a measure.
+        measure_customers(name: &str, query: &MeasureQuery) -> MembersBody
+            = segments.measure_customers;
+        /// The same in an order, with their values.
+        measure_ranking(name: &str, order: &str, query: &MeasureQuery) -> RankingBody
+            = segments.measure_ranking;
+        /// The names and values that a condition can compare.
+        catalog() -> CatalogBody = segments.catalog;
+        /// The journey of a population.
+        journey(query: &PopulationQuery) -> JourneyBody = segments.journey;
+        /// The comments of a population.
+        comments(query: &PopulationQuery) -> CommentsBody = segments.comments;
+        /// The sizes of the queues, and a page of one of them.
+        queues(query: &QueuesQuery) -> QueuesBody = segments.queues;
+        /// The size of the queue of opt-outs, and a page of it.
+        opt_outs(query: &OptOutsQuery) -> OptOutsBody = segments.opt_outs;
     }
 
-    /// One computed trait.
-    pub fn computed_trait<'a>(
-        &'a self,
-        name: &'a str,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, ComputedTraitBody> {
-        self.read(at, self.node.segments.computed_trait(&self.caller, name))
-    }
-
-    /// All segments, with their sizes.
-    pub fn segments<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, SegmentsBody> {
-        self.read(at, self.node.segments.segments(&self.caller))
-    }
-
-    /// One segment.
-    pub fn segment<'a>(&'a self, name: &'a str, at: &'a ReadGuarantee) -> Reading<'a, SegmentBody> {
-        self.read(at, self.node.segments.segment(&self.caller, name))
-    }
-
-    /// The members that a segment would have.
-    pub fn preview_segment<'a>(
-        &'a self,
-        request: &'a SegmentRequest,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, MembersBody> {
-        self.read(at, self.node.segments.preview_segment(&self.caller, request))
-    }
-
-    /// A page of the members of a segment.
-    pub fn members<'a>(
-        &'a self,
-        name: &'a str,
-        query: &'a MembersQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, MembersBody> {
-        self.read(at, self.node.segments.members(&self.caller, name, query))
-    }
-
-    /// The typical member of a segment.
-    pub fn persona<'a>(&'a self, name: &'a str, at: &'a ReadGuarantee) -> Reading<'a, PersonaBody> {
-        self.read(at, self.node.segments.persona(&self.caller, name))
+    calls! {
+        /// The settings of the measures.
+        experience() -> ExperienceBody = segments.experience;
     }
 
     /// The reason why a customer is, or is not, a member.
@@ -74,51 +69,6 @@ impl Authorized<ProfilesRead> {
         self.read_members(keys, at, self.node.segments.explain_membership(&self.caller, key, name))
     }
 
-    /// All measures of a population.
-    pub fn measures<'a>(
-        &'a self,
-        query: &'a PopulationQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, MeasuresBody> {
-        self.read(at, self.node.segments.measures(&self.caller, query))
-    }
-
-    /// One measure, with its parts.
-    pub fn measure<'a>(
-        &'a self,
-        name: &'a str,
-        query: &'a MeasureQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, MeasureBody> {
-        self.read(at, self.node.segments.measure(&self.caller, name, query))
-    }
-
-    /// The customers behind a measure.
-    pub fn measure_customers<'a>(
-        &'a self,
-        name: &'a str,
-        query: &'a MeasureQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, MembersBody> {
-        self.read(at, self.node.segments.measure_customers(&self.caller, name, query))
-    }
-
-    /// The same in an order, with their values.
-    pub fn measure_ranking<'a>(
-        &'a self,
-        name: &'a str,
-        order: &'a str,
-        query: &'a MeasureQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, RankingBody> {
-        self.read(at, self.node.segments.measure_ranking(&self.caller, name, order, query))
-    }
-
-    /// The names and values that a condition can compare.
-    pub fn catalog<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, CatalogBody> {
-        self.read(at, self.node.segments.catalog(&self.caller))
-    }
-
     /// The figures of the overview page.
     pub fn overview<'a>(
         &'a self,
@@ -128,94 +78,25 @@ impl Authorized<ProfilesRead> {
     ) -> Reading<'a, Overview> {
         self.read(at, self.node.segments.overview(&self.caller, query, trends))
     }
-
-    /// The journey of a population.
-    pub fn journey<'a>(
-        &'a self,
-        query: &'a PopulationQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, JourneyBody> {
-        self.read(at, self.node.segments.journey(&self.caller, query))
-    }
-
-    /// The comments of a population.
-    pub fn comments<'a>(
-        &'a self,
-        query: &'a PopulationQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, CommentsBody> {
-        self.read(at, self.node.segments.comments(&self.caller, query))
-    }
-
-    /// The sizes of the queues, and a page of one of them.
-    pub fn queues<'a>(
-        &'a self,
-        query: &'a QueuesQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, QueuesBody> {
-        self.read(at, self.node.segments.queues(&self.caller, query))
-    }
-
-    /// The size of the queue of opt-outs, and a page of it.
-    pub fn opt_outs<'a>(
-        &'a self,
-        query: &'a OptOutsQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, OptOutsBody> {
-        self.read(at, self.node.segments.opt_outs(&self.caller, query))
-    }
-
-    /// The settings of the measures.
-    pub fn experience(&self) -> Running<'_, ExperienceBody> {
-        Box::pin(self.node.segments.experience(&self.caller))
-    }
 }
 
 impl Authorized<Admin> {
-    /// Stores a computed trait.
-    pub fn put_computed_trait<'a>(
-        &'a self,
-        name: &'a str,
-        request: &'a ComputedTraitRequest,
-    ) -> Running<'a, ComputedTraitBody> {
-        Box::pin(self.node.segments.put_computed_trait(&self.caller, name, request))
-    }
-
-    /// The same, with warnings if it reads nothing.
-    pub fn put_checked_computed_trait<'a>(
-        &'a self,
-        name: &'a str,
-        request: &'a ComputedTraitRequest,
-    ) -> Running<'a, CheckedComputedTrait> {
-        Box::pin(self.node.segments.put_checked_computed_trait(&self.caller, name, request))
-    }
-
-    /// Deletes a computed trait.
-    pub fn delete_computed_trait<'a>(&'a self, name: &'a str) -> Running<'a, ()> {
-        Box::pin(self.node.segments.delete_computed_trait(&self.caller, name))
-    }
-
-    /// Stores a segment.
-    pub fn put_segment<'a>(
-        &'a self,
-        name: &'a str,
-        request: &'a SegmentRequest,
-    ) -> Running<'a, SegmentBody> {
-        Box::pin(self.node.segments.put_segment(&self.caller, name, request))
-    }
-
-    /// Deletes a segment.
-    pub fn delete_segment<'a>(&'a self, name: &'a str) -> Running<'a, ()> {
-        Box::pin(self.node.segments.delete_segment(&self.caller, name))
-    }
-
-    /// Replaces the settings of the measures.
-    pub fn set_experience<'a>(&'a self, request: &'a Value) -> Running<'a, ExperienceBody> {
-        Box::pin(self.node.segments.set_experience(&self.caller, request))
-    }
-
-    /// Fits the forecast to the orders.
-    pub fn fit_forecast<'a>(&'a self, request: &'a ForecastRequest) -> Running<'a, ForecastBody> {
-        Box::pin(self.node.segments.fit_forecast(&self.caller, request))
+    calls! {
+        /// Stores a computed trait.
+        put_computed_trait(name: &str, request: &ComputedTraitRequest) -> ComputedTraitBody
+            = segments.put_computed_trait;
+        /// The same, with warnings if it reads nothing.
+        put_checked_computed_trait(name: &str, request: &ComputedTraitRequest)
+            -> CheckedComputedTrait = segments.put_checked_computed_trait;
+        /// Deletes a computed trait.
+        delete_computed_trait(name: &str) -> () = segments.delete_computed_trait;
+        /// Stores a segment.
+        put_segment(name: &str, request: &SegmentRequest) -> SegmentBody = segments.put_segment;
+        /// Deletes a segment.
+        delete_segment(name: &str) -> () = segments.delete_segment;
+        /// Replaces the settings of the measures.
+        set_experience(request: &Value) -> ExperienceBody = segments.set_experience;
+        /// Fits the forecast to the orders.
+        fit_forecast(request: &ForecastRequest) -> ForecastBody = segments.fit_forecast;
     }
 }

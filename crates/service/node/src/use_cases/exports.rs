@@ -14,6 +14,7 @@ use tokio::sync::mpsc::Receiver;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
+use super::forwarding::{calls, reads};
 use super::scopes::{AuditRead, ChangesRead, Export};
 
 /// The parts of an export. An early end sends an error last.
@@ -55,6 +56,16 @@ impl Authorized<ChangesRead> {
 }
 
 impl Authorized<Export> {
+    reads! {
+        /// A page of the transitions of segments.
+        transitions(query: &TransitionsQuery) -> TransitionsBody = segments.transitions;
+    }
+
+    calls! {
+        /// The inputs of the partition.
+        evidence() -> Chunks = reports.evidence;
+    }
+
     /// A page of the changes of profile ids.
     pub fn profile_changes<'a>(
         &'a self,
@@ -63,15 +74,6 @@ impl Authorized<Export> {
         at: &'a ReadGuarantee,
     ) -> Reading<'a, ProfileChangesBody> {
         self.read(at, self.node.query.profile_changes(&self.caller, cursor, limit))
-    }
-
-    /// A page of the transitions of segments.
-    pub fn transitions<'a>(
-        &'a self,
-        query: &'a TransitionsQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, TransitionsBody> {
-        self.read(at, self.node.segments.transitions(&self.caller, query))
     }
 
     /// All data of the workspace.
@@ -86,11 +88,6 @@ impl Authorized<Export> {
     /// All data of one person.
     pub fn export_subject(&self, key: ProfileKey, query: SubjectQuery) -> Running<'_, Chunks> {
         Box::pin(self.node.reports.export_subject(&self.caller, key, query))
-    }
-
-    /// The inputs of the partition.
-    pub fn evidence(&self) -> Running<'_, Chunks> {
-        Box::pin(self.node.reports.evidence(&self.caller))
     }
 }
 

@@ -15,9 +15,28 @@ use acquaint_replica::ReadGuarantee;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
+use super::forwarding::{calls, reads};
 use super::scopes::{FactsRead, FactsWrite, Restore};
 
 impl Authorized<FactsRead> {
+    reads! {
+        /// The facts of the workspace.
+        facts() -> FactsBody = reports.list_facts;
+        /// The same with the consents that it would change.
+        fact_effect(statement: &FactStatement) -> FactEffectBody = preview_fact;
+        /// The pairs that a step of a bulk merge would link.
+        preview_duplicates(request: &BulkMergeStep) -> BulkMergeBody = preview_duplicates;
+        /// The bulk merges.
+        merge_runs() -> MergeRunsBody = merge_runs;
+    }
+
+    calls! {
+        /// The problems that keep customers apart.
+        doctor() -> DoctorBody = reports.examine_identity;
+        /// The epochs of the identity rules.
+        rules() -> RulesBody = rules;
+    }
+
     /// The sources, with their messages by verdict.
     pub fn sources(&self) -> Running<'_, SourcesBody> {
         Box::pin(async { Ok(self.sources_report().await?.list) })
@@ -32,11 +51,6 @@ impl Authorized<FactsRead> {
         })
     }
 
-    /// The facts of the workspace.
-    pub fn facts<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, FactsBody> {
-        self.read(at, self.node.reports.list_facts(&self.caller))
-    }
-
     /// The effect that a fact would have.
     pub fn preview_fact<'a>(
         &'a self,
@@ -45,15 +59,6 @@ impl Authorized<FactsRead> {
     ) -> Reading<'a, PreviewBody> {
         let effect = self.node.preview_fact(&self.caller, statement);
         self.read(at, async { Ok(effect.await?.profiles) })
-    }
-
-    /// The same with the consents that it would change.
-    pub fn fact_effect<'a>(
-        &'a self,
-        statement: &'a FactStatement,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, FactEffectBody> {
-        self.read(at, self.node.preview_fact(&self.caller, statement))
     }
 
     /// A page of the refused links.
@@ -95,25 +100,6 @@ impl Authorized<FactsRead> {
         self.read(at, self.node.duplicates.duplicates(&self.caller, query, at))
     }
 
-    /// The pairs that a step of a bulk merge would link.
-    pub fn preview_duplicates<'a>(
-        &'a self,
-        request: &'a BulkMergeStep,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, BulkMergeBody> {
-        self.read(at, self.node.preview_duplicates(&self.caller, request))
-    }
-
-    /// The bulk merges.
-    pub fn merge_runs<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, MergeRunsBody> {
-        self.read(at, self.node.merge_runs(&self.caller))
-    }
-
-    /// The problems that keep customers apart.
-    pub fn doctor(&self) -> Running<'_, DoctorBody> {
-        Box::pin(self.node.reports.examine_identity(&self.caller))
-    }
-
     /// The same, with the warnings about the secrets of the workspace.
     pub fn doctor_report(&self) -> Running<'_, DoctorReport> {
         Box::pin(async {
@@ -124,11 +110,6 @@ impl Authorized<FactsRead> {
         })
     }
 
-    /// The epochs of the identity rules.
-    pub fn rules(&self) -> Running<'_, RulesBody> {
-        Box::pin(self.node.rules(&self.caller))
-    }
-
     /// The rules of one epoch.
     pub fn rules_text(&self, epoch: u32) -> Running<'_, RulesTextBody> {
         Box::pin(self.node.rules_text(&self.caller, epoch))
@@ -136,27 +117,15 @@ impl Authorized<FactsRead> {
 }
 
 impl Authorized<FactsWrite> {
-    /// Stores a fact.
-    pub fn state_fact<'a>(&'a self, fact: &'a FactRequest) -> Running<'a, FactBody> {
-        Box::pin(self.node.put_fact(&self.caller, fact))
-    }
-
-    /// Undoes a fact.
-    pub fn undo_fact<'a>(&'a self, id: &'a str) -> Running<'a, ()> {
-        Box::pin(self.node.undo_fact(&self.caller, id))
-    }
-
-    /// Does a step of a bulk merge.
-    pub fn merge_duplicates<'a>(
-        &'a self,
-        request: &'a BulkMergeStep,
-    ) -> Running<'a, BulkMergeBody> {
-        Box::pin(self.node.merge_duplicates(&self.caller, request))
-    }
-
-    /// Undoes a bulk merge.
-    pub fn undo_merge_run<'a>(&'a self, id: &'a str) -> Running<'a, MergeRunBody> {
-        Box::pin(self.node.undo_merge_run(&self.caller, id))
+    calls! {
+        /// Stores a fact.
+        state_fact(fact: &FactRequest) -> FactBody = put_fact;
+        /// Undoes a fact.
+        undo_fact(id: &str) -> () = undo_fact;
+        /// Does a step of a bulk merge.
+        merge_duplicates(request: &BulkMergeStep) -> BulkMergeBody = merge_duplicates;
+        /// Undoes a bulk merge.
+        undo_merge_run(id: &str) -> MergeRunBody = undo_merge_run;
     }
 }
 

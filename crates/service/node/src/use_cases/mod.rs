@@ -24,6 +24,7 @@ mod erasure;
 mod experience;
 mod exports;
 mod facts;
+mod forwarding;
 mod imports;
 mod messages;
 mod read;
