@@ -92,8 +92,10 @@ fn score(server: &Server, directory: &Path, orders: usize, seed: u64) -> Value {
 async fn every_order_and_number_of_groups_gives_one_partition() {
     let lines = number("ACQUAINT_TEST_IMPORT_LINES", LINES_IN_CI);
     match stream::omnichannel(lines) {
-        Some(messages) => gives_one_partition(&messages, Some(&stream::omnichannel_dir())).await,
-        None => skip("identity_orders", "the omnichannel stream is absent"),
+        Some(messages) => {
+            gives_one_partition(&messages, stream::omnichannel_dir().as_deref()).await
+        }
+        None => skip("omnichannel", "ACQUAINT_TEST_OMNICHANNEL names no folder"),
     }
 }
 

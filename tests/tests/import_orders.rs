@@ -104,7 +104,7 @@ async fn every_way_is_the_same(messages: Vec<Value>) {
 #[tokio::test]
 async fn every_import_of_the_omnichannel_stream_gives_the_same_export() {
     let Some(messages) = stream::omnichannel(lines()) else {
-        skip("omnichannel", "the omnichannel stream is not here");
+        skip("omnichannel", "ACQUAINT_TEST_OMNICHANNEL names no folder");
         return;
     };
     every_way_is_the_same(messages).await;

@@ -1,7 +1,7 @@
 //! Message streams for import tests.
 //!
-//! - The omnichannel stream is a data set beside the repository, in `../shared`, which may be
-//!   absent. Its lines are in order of arrival, and some are late, repeated or out of order.
+//! - The omnichannel stream is an outside data set, in the folder `ACQUAINT_TEST_OMNICHANNEL`. Its
+//!   lines are in order of arrival, and some are late, repeated or out of order.
 //! - The sample comes from `acquaint generate` with a fixed seed, so it is always available.
 
 use std::io::{BufRead, BufReader};
@@ -14,21 +14,17 @@ use rand::seq::SliceRandom;
 use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 
-use crate::{binary, repository};
+use crate::binary;
 
-/// The folder of the omnichannel stream and its ground truth.
-pub fn omnichannel_dir() -> PathBuf {
-    repository().join("../shared/data/omnichannel-1k")
+/// The folder of the omnichannel stream and its ground truth, if one is named.
+pub fn omnichannel_dir() -> Option<PathBuf> {
+    std::env::var_os("ACQUAINT_TEST_OMNICHANNEL").map(PathBuf::from)
 }
 
-/// The first `lines` messages of the omnichannel stream, or `None` if it is absent.
+/// The first `lines` messages of the omnichannel stream, or `None` if no folder is named.
 pub fn omnichannel(lines: usize) -> Option<Vec<Value>> {
-    let path = omnichannel_dir().join("events.ndjson.gz");
-    let path = match std::env::var_os("ACQUAINT_TEST_OMNICHANNEL") {
-        Some(other) => other.into(),
-        None => path,
-    };
-    let file = std::fs::File::open(path).ok()?;
+    let path = omnichannel_dir()?.join("events.ndjson.gz");
+    let file = std::fs::File::open(path).expect("the folder has the stream");
     let reader = BufReader::new(GzDecoder::new(file));
     let parse = |line: std::io::Result<String>| {
         let line = line.expect("the stream can be read");

@@ -1,7 +1,7 @@
 //! The sample in several orders and with duplicates gives one partition, without pending tasks or
 //! merged logins.
 //!
-//! The sample is stored beside the repository. Without it the test reports that it was skipped.
+//! The sample is an outside data set. Without it the test reports that it was skipped.
 
 #![allow(clippy::unwrap_used)]
 
@@ -25,11 +25,10 @@ fn resolve(evidence: &[Evidence], rules: &Rules) -> Memory {
 
 #[test]
 fn every_order_gives_one_partition() {
-    let directory = sample::directory();
-    if !directory.is_dir() {
-        eprintln!("SKIPPED: there is no sample at {}", directory.display());
+    let Some(directory) = sample::directory() else {
+        eprintln!("SKIPPED: ACQUAINT_TEST_OMNICHANNEL names no folder");
         return;
-    }
+    };
     let rules = sample::rules();
     let messages = sample::messages(&directory).into_iter().take(MESSAGES);
     let mut evidence: Vec<Evidence> = messages.collect();

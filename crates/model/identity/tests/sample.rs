@@ -14,12 +14,9 @@ use serde_json::Value;
 /// Precedes the number of a replica in a canonical value.
 pub(crate) const REPLICA: char = '#';
 
-/// The default directory of the sample, beside the repository.
-pub(crate) fn directory() -> PathBuf {
-    // Read at run time: work trees share a target directory, and the build of one serves the
-    // others.
-    let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| ".".into());
-    Path::new(&crate_dir).join("../../../../shared/data/omnichannel-1k")
+/// The directory of the sample, if one is named.
+pub(crate) fn directory() -> Option<PathBuf> {
+    std::env::var_os("ACQUAINT_TEST_OMNICHANNEL").map(PathBuf::from)
 }
 
 /// The messages, in order of arrival.
