@@ -130,9 +130,8 @@ impl Disclosure {
 
     /// Fails if the reader demands proof. `what` would name the customer whom a key claims.
     pub fn refuse_demand(&self, what: &str) -> Result<(), Error> {
-        let message = || format!("a read that demands proof cannot show {what}");
         match self.demands_proof {
-            true => Err(Error::refused(ErrorCode::Forbidden, message())),
+            true => Err(Error::refused(ErrorCode::Forbidden, unproved(what))),
             false => Ok(()),
         }
     }
@@ -141,7 +140,7 @@ impl Disclosure {
     pub fn forbidden(&self, what: &str) -> Error {
         let message = match &self.purpose {
             Some(purpose) => format!("the purpose `{}` does not include {what}", purpose.name),
-            None if !self.is_masked => format!("a read that demands proof cannot show {what}"),
+            None if !self.is_masked => unproved(what),
             None => format!("a token that sees masked identifiers cannot read {what}"),
         };
         Error::refused(ErrorCode::Forbidden, message)
@@ -181,4 +180,8 @@ impl Disclosure {
     ) -> Disclosed<'a> {
         Disclosed::new(workspace, self.purpose.as_deref(), self.is_masked, has_consent, identifiers)
     }
+}
+
+fn unproved(what: &str) -> String {
+    format!("a read that demands proof cannot show {what}")
 }

@@ -44,8 +44,7 @@ impl ReadContext<'_> {
     pub fn is_unproved(&self, key: &ProfileKey) -> Result<bool, Error> {
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
-            Lookup::Profile(view) => Ok(self.has_other_person(vertex, &view)
-                && self.link(vertex, &view)? == KeyLink::Claimed),
+            Lookup::Profile(view) => Ok(self.is_claim(vertex, &view, self.link(vertex, &view)?)),
             _ => Ok(false),
         }
     }
@@ -57,9 +56,7 @@ impl ReadContext<'_> {
         view: ProfileView,
     ) -> Result<(ProfileView, Linked), Error> {
         let link = self.link(vertex, &view)?;
-        let is_own_only = self.disclosure.demands_proof()
-            && link == KeyLink::Claimed
-            && self.has_other_person(vertex, &view);
+        let is_own_only = self.disclosure.demands_proof() && self.is_claim(vertex, &view, link);
         if !is_own_only {
             return Ok((view, Linked { link, is_own_only }));
         }
@@ -130,6 +127,11 @@ impl ReadContext<'_> {
 
     fn persons<'v>(&self, view: &'v ProfileView) -> impl Iterator<Item = &'v Member> {
         view.members.iter().filter(|member| !self.is_device(member.rank))
+    }
+
+    /// Whether a key only claims a profile that has another person's identifier.
+    fn is_claim(&self, vertex: KeyId, view: &ProfileView, link: KeyLink) -> bool {
+        link == KeyLink::Claimed && self.has_other_person(vertex, view)
     }
 
     fn has_other_person(&self, vertex: KeyId, view: &ProfileView) -> bool {
