@@ -207,8 +207,8 @@ QUALIFY began IS NOT NULL OR count(*) OVER (PARTITION BY p, d) = 1;
 CREATE TABLE spans AS
 WITH praise AS (SELECT p, t FROM events WHERE e = 'Invite Sent'
         UNION ALL SELECT p, t FROM answers WHERE class = 'promoter'),
-    comebacks AS (SELECT p, t FROM orders
-        UNION ALL SELECT p, t FROM events WHERE e ~ 'Subscription (Started|Resumed)')
+    comebacks AS (SELECT p, t, false is_start FROM orders
+        UNION ALL SELECT p, t, true FROM events WHERE e ~ 'Subscription (Started|Resumed)')
 SELECT p, 0 rank, 'awareness' stage, min(t) since, NULL::BIGINT till FROM messages GROUP BY p
 UNION ALL SELECT p, 1, 'consideration', lead(t, 2) OVER (PARTITION BY p ORDER BY t),
     start_of(date_of(t) + 30) FROM events WHERE e = 'Product Viewed'
@@ -218,7 +218,8 @@ UNION ALL SELECT p, 4, 'advocacy', t, least(start_of(date_of(t) + 180),
     (SELECT min(t) FROM signals WHERE p = a.p AND t >= a.t)) FROM praise a
 UNION ALL SELECT p, 5, 'lapsed', start_of(date_of(t) + 180),
     lead(t) OVER (PARTITION BY p ORDER BY t) FROM orders
-UNION ALL SELECT p, 6, 'cancelled', t, (SELECT min(t) FROM comebacks WHERE p = c.p AND t > c.t)
+UNION ALL SELECT p, 6, 'cancelled', t,
+    (SELECT min(t) FROM comebacks WHERE p = c.p AND (t > c.t OR is_start AND t = c.t))
     FROM events c WHERE e IN ('Subscription Cancelled', 'Account Deleted')
 UNION ALL SELECT p, 7, 'support', opened, closed FROM cases WHERE is_ticket
 UNION ALL SELECT p, 7, 'support', asked, least(answered, start_of(date_of(asked) + 30))

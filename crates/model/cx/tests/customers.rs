@@ -156,6 +156,7 @@ fn the_default_stages_mean_what_they_say() {
         ("40 Invoice Paid, 10 Subscription Cancelled", "cancelled"),
         ("400 Invoice Paid, 390 Account Deleted", "cancelled"),
         ("40 Subscription Cancelled, 10 Invoice Paid", "purchase"),
+        ("40 Invoice Paid, 10 Subscription Ended, 10 Subscription Started", "purchase"),
         ("179 Survey Answered", "advocacy"),
         ("180 Survey Answered", "awareness"),
         ("170 Survey Answered, 160 Complaint Filed", "awareness"),
