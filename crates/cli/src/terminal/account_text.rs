@@ -3,12 +3,12 @@
 use acquaint_api::accounts::{AccountBody, AccountMatterBody, AccountMemberBody, AccountsBody};
 use acquaint_api::profiles::ProfileBody;
 
-use super::numbers::{counted, grouped};
 use super::profile_text::{ProfileText, withheld_text};
 use super::table::table;
 use super::text::{printable, truncated};
 use super::values::{day, plain};
 use super::width::fitted;
+use super::{counted, grouped};
 
 const NAME_WIDTH_MAX: usize = 40;
 const PENDING: &str = "the node is still deriving accounts; this may change shortly";

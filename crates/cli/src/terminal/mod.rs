@@ -2,8 +2,8 @@
 
 mod account_text;
 mod browser;
+mod durations;
 mod interaction_text;
-mod numbers;
 mod profile_text;
 mod progress;
 mod shell;
@@ -14,9 +14,10 @@ mod values;
 mod width;
 
 pub(crate) use account_text::{account_text, accounts_text};
+pub(crate) use acquaint_profile::readable::{counted, grouped};
 pub(crate) use browser::open_in_browser;
+pub(crate) use durations::ago;
 pub(crate) use interaction_text::{change_line, interaction_text};
-pub(crate) use numbers::{ago, counted, grouped};
 pub(crate) use profile_text::{name_of, profile_text, withheld_text};
 pub(crate) use progress::Progress;
 pub(crate) use shell::{program, quoted};

@@ -15,9 +15,9 @@ use serde_json::Value;
 
 use super::account_text::add_accounts;
 use super::interaction_text::interaction_text;
-use super::numbers::{counted, grouped};
 use super::text::{padded, printable, truncated};
 use super::values::{VALUE_WIDTH_MAX, day, minute, minute_without_zone, plain};
+use super::{counted, grouped};
 
 const LABEL_WIDTH: usize = 13;
 const NAME_WIDTH: usize = 15;

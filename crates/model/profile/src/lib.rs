@@ -36,6 +36,7 @@ mod monoid;
 mod name_traits;
 mod preferences_in_force;
 mod profile;
+pub mod readable;
 pub mod reading;
 pub mod rollup;
 mod settlement;

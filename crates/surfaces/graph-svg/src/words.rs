@@ -1,6 +1,7 @@
 //! The texts for links, identifiers and counts.
 
 use acquaint_api::profiles::{GraphNodeBody, LinkBody, RefusalBody, Share};
+use acquaint_profile::readable::grouped;
 
 use crate::Wording;
 
@@ -10,19 +11,6 @@ const NAMED_MAX: usize = 5;
 /// Formats a count: `1 day`, `2 days`.
 pub(crate) fn counted(count: u64, one: &str, many: &str) -> String {
     format!("{} {}", grouped(count), if count == 1 { one } else { many })
-}
-
-/// Formats a number with separators: `1,234,567`.
-fn grouped(count: u64) -> String {
-    let digits = count.to_string();
-    let mut text = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 /// The name of an identifier of this namespace, in singular and plural.

@@ -1,6 +1,7 @@
 //! Values in words.
 
 use acquaint_api::profiles::TraitBody;
+pub(crate) use acquaint_profile::readable::counted;
 use serde_json::Value;
 
 use crate::fence::clean;
@@ -31,11 +32,6 @@ pub(crate) fn trait_value(body: &TraitBody) -> &Value {
         TraitBody::Sourced(known) => &known.value,
         TraitBody::Plain(value) => value,
     }
-}
-
-/// A number with its noun, such as `2 orders`.
-pub(crate) fn counted(count: u64, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// A channel that a reader knows. `server` only says that a backend has named none.

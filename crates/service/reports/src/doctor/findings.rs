@@ -10,6 +10,7 @@ use acquaint_api::profiles::{FindingBody, FindingCode};
 use acquaint_api::tracking::{Note, RejectReason};
 use acquaint_identity::Trust;
 use acquaint_profile::Timestamp;
+use acquaint_profile::readable::counted;
 use acquaint_storage::row::{RemarkRow, SourceSample, SourceTotals};
 
 use super::{Affected, Holder, Namespace, SAMPLES_MAX, Survey};
@@ -276,8 +277,4 @@ fn values(namespace: &Namespace, count: u64) -> String {
 
 fn are(namespace: &Namespace, count: u64) -> String {
     format!("{} {}", values(namespace, count), if count == 1 { "is" } else { "are" })
-}
-
-fn counted(count: u64, one: &str) -> String {
-    format!("{count} {one}{}", if count == 1 { "" } else { "s" })
 }

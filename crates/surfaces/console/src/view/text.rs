@@ -2,6 +2,7 @@
 
 use acquaint_api::profiles::Thousandths;
 use acquaint_context::clean;
+pub(crate) use acquaint_profile::readable::{counted, grouped as number};
 use jiff::Timestamp;
 use maud::{Markup, html};
 use serde_json::Value;
@@ -96,14 +97,6 @@ pub(crate) fn identifier(key: &str) -> Markup {
     }
 }
 
-/// A number with separators: `1,234`.
-pub(crate) fn number(count: u64) -> String {
-    match count / 1_000 {
-        0 => count.to_string(),
-        thousands => format!("{},{:03}", number(thousands), count % 1_000),
-    }
-}
-
 /// A decimal amount with separators, and its currency if that is known.
 pub(crate) fn amount(decimal: impl ToString, currency: &str) -> Markup {
     let decimal = decimal.to_string();
@@ -111,11 +104,6 @@ pub(crate) fn amount(decimal: impl ToString, currency: &str) -> Markup {
     let grouped = whole.parse().map_or_else(|_| whole.to_owned(), number);
     let unit = if currency == "XXX" { "" } else { currency };
     text(&format!("{} {unit}", decimal.replacen(whole, &grouped, 1)))
-}
-
-/// A number with a noun that has a regular plural.
-pub(crate) fn counted(count: u64, noun: &str) -> String {
-    format!("{} {noun}{}", number(count), if count == 1 { "" } else { "s" })
 }
 
 /// A score with at most two decimals.

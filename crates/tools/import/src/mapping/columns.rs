@@ -1,5 +1,6 @@
 //! A mapping that is applied to a header. It turns rows into messages.
 
+use acquaint_profile::readable::counted;
 use csv::StringRecord;
 use serde_json::Value;
 
@@ -97,7 +98,7 @@ impl Columns {
         let columns = self.targets.len();
         let surplus = record.iter().skip(columns).any(|cell| !cell.trim().is_empty());
         if record.len() < columns && self.formats.keeps_short_rows != Some(true) || surplus {
-            let cells = counted_cells(record.len());
+            let cells = counted(record.len() as u64, "cell");
             return Err(format!("row has {cells}: expected {columns}"));
         }
         let mut draft = Draft { is_event: self.is_events, ..Draft::default() };
@@ -153,14 +154,4 @@ fn complete_phones(draft: &mut Draft) {
     let ids = draft.message.get_mut("context").and_then(|all| all.get_mut("externalIds"));
     let ids = ids.and_then(Value::as_array_mut).into_iter().flatten();
     ids.filter(|id| id["type"] == "phone").filter_map(|id| id.get_mut("id")).for_each(complete);
-}
-
-/// `1 cell`, `2,000 cells`.
-pub(super) fn counted_cells(count: usize) -> String {
-    let mut digits = count.to_string();
-    for place in (1..=digits.len().saturating_sub(3)).rev().step_by(3) {
-        digits.insert(place, ',');
-    }
-    let plural = if count == 1 { "" } else { "s" };
-    format!("{digits} cell{plural}")
 }

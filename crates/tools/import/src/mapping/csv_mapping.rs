@@ -128,6 +128,7 @@ impl Mapping<'_> {
             ("ticket", "Ticket Opened"),
             ("subscription", "Subscription Started"),
             ("mailing", "Email Sent"),
+            ("chat", "Chat Message"),
         ] {
             if has(root) && !is_events {
                 let message =
@@ -223,7 +224,6 @@ mod tests {
 
     use serde_json::{Map, Value, json};
 
-    use super::super::columns::counted_cells;
     use super::*;
 
     impl Columns {
@@ -365,15 +365,6 @@ mod tests {
         assert!(columns(&["traits.city", "traits.city2"], &[], &[]).is_ok());
         let equal = columns(&["Town", "Town"], &["Town=traits.city"], &[]).unwrap_err();
         assert!(equal.ends_with("rename one of the columns in the file"), "{equal}");
-    }
-
-    #[test]
-    fn cells_are_counted_in_groups_of_three() {
-        let texts = [1, 999, 1_000, 262_144, 1_234_567].map(counted_cells);
-        assert_eq!(
-            texts,
-            ["1 cell", "999 cells", "1,000 cells", "262,144 cells", "1,234,567 cells"]
-        );
     }
 
     #[test]

@@ -9,13 +9,12 @@ use crate::Reject;
 use crate::mapping::{Kind, member};
 
 /// Advice for the command line, and the same for the form.
-const PHRASES: [(&str, &str); 27] = [
+const PHRASES: [(&str, &str); 26] = [
     ("without --date-order dmy or --date-order mdy", "until you set the order of day and month"),
     ("is --date-order missing, dmy or mdy?", "set the order of day and month"),
     ("without --timezone, for example --timezone Europe/Berlin", "until you set a time zone"),
     ("is --timezone missing, for example Europe/Berlin?", "set one"),
     ("no offset", "no time zone"),
-    (" from the time zone database of this machine (package tzdata)", ""),
     ("is --decimal missing?", "set the form of numbers"),
     ("is --encoding missing, for example windows-1252?", "save the file as CSV UTF-8"),
     ("add, for example, --constant properties.currency=USD", "you can set one"),
@@ -98,7 +97,9 @@ const OF_SUBSCRIPTIONS: [(&str, &str); 6] = [
     ("subscription.ended", "time of the end"),
     ("subscription.reason", "reason of the cancellation"),
 ];
-const OF_CONVERSATIONS: [(&str, &str); 4] = [
+const OF_CONVERSATIONS: [(&str, &str); 6] = [
+    ("chat.question", "words of the customer"),
+    ("chat.answer", "answer to them"),
     ("properties.conversation_id", "id of the conversation"),
     ("properties.from", "who writes"),
     ("properties.text", "text"),
@@ -117,7 +118,7 @@ const OF_EVENTS: [(&str, &str); 3] = [
 ];
 
 static TARGET: LazyLock<Regex> = LazyLock::new(|| {
-    let dotted = r"(traits|properties|context|item|order|ticket|subscription|mailing|vendor|phone|account|consent|optin|optout)(\.\w+)+";
+    let dotted = r"(traits|properties|context|item|order|ticket|subscription|mailing|chat|vendor|phone|account|consent|optin|optout)(\.\w+)+";
     pattern(&format!(r"\b({dotted}(:\w+)?|userId|groupId|anonymousId|messageId|timestamp)\b"))
 });
 static ADVICE: LazyLock<Regex> =

@@ -8,16 +8,10 @@
 //! - A time in the hour that a clock change repeats is the first of the two. A time that a change
 //!   leaves out is an error.
 
-use std::path::Path;
-
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 
 use super::date_spellings::{full_year, plain};
-
-/// The directories of the time zone database.
-const ZONE_DIRECTORIES: [&str; 3] =
-    ["/usr/share/zoneinfo", "/usr/lib/zoneinfo", "/usr/share/lib/zoneinfo"];
 
 /// The order of the numbers in dates with the year at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -170,21 +164,8 @@ pub fn time_zone(name: &str) -> Result<TimeZone, String> {
     if name == "UTC" {
         return Ok(TimeZone::UTC);
     }
-    // The library can search the database itself, with a feature that no other crate needs.
-    let is_name = name.split('/').all(|part| {
-        let is_part = |byte: u8| byte.is_ascii_alphanumeric() || b"_+-".contains(&byte);
-        !part.is_empty() && part.bytes().all(is_part)
-    });
-    let files = ZONE_DIRECTORIES.iter().map(|directory| Path::new(directory).join(name));
-    files
-        .filter(|_| is_name)
-        .filter_map(|file| std::fs::read(file).ok())
-        .find_map(|data| TimeZone::tzif(name, &data).ok())
-        .ok_or_else(|| {
-            "expected UTC or a name such as Europe/Berlin from the time zone database of this \
-             machine (package tzdata)"
-                .to_owned()
-        })
+    let zone = acquaint_profile::readable::time_zone(name);
+    zone.ok_or_else(|| "expected UTC or a name such as Europe/Berlin".to_owned())
 }
 
 #[cfg(test)]
