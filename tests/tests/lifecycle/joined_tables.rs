@@ -79,3 +79,17 @@ async fn a_table_without_replies_has_no_first_response() {
     let story = call(&server, "GET /v1/profiles/user_id:71/context", Value::Null).await.to_string();
     assert!(!story.contains("slow") && !story.contains("waiting"), "{story}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_replies_of_a_chat_reach_the_customer_and_make_no_customer_of_their_writer() {
+    let server = node_with(&[]).await;
+    let chat = "conversation_id,user_id,role,message,timestamp\n\
+                c1,7,customer,It is too loud,2026-03-01T10:00:00Z\n\
+                c1,900,agent,Which one is it?,2026-03-01T10:05:00Z\n";
+    assert_eq!(preview(&server, chat)["effect"]["lines"], 2);
+    assert_eq!(import_text(&server, "chat.csv", chat, "--auto")["accepted"], 2);
+    assert!(!is_known(&server, "user_id:900").await);
+    let line = "GET /v1/profiles/user_id:7/conversations?consistency=strong";
+    let story = call(&server, line, Value::Null).await.to_string();
+    assert!(story.contains("Which one is it?") && !story.contains("waitingSince"), "{story}");
+}

@@ -69,7 +69,10 @@ async fn a_missing_row_loses_only_the_traits_that_the_snapshot_has_set() {
     identify(&server, "bob", json!({"plan": "staff"})).await;
     let run = night(&server, "cleo,cleo@shop.example,,Cleo,\n", "--missing clear");
     assert_eq!(run["snapshot"], json!({"new": 0, "changed": 1, "unchanged": 0, "missing": 2}));
-    assert_eq!(run["removed"], json!({"messages": 3, "traitsCleared": 3, "postponed": 0}));
+    assert_eq!(
+        run["removed"],
+        json!({"messages": 3, "traitsCleared": 3, "traitsKept": 2, "postponed": 0})
+    );
     let ada = json!({"firstName": "Ada", "city": "Bern", "email": "ada@shop.example"});
     assert_eq!(traits(&server, "ada").await, ada);
     assert_eq!(consents(&server, "user_id:ada").await, json!({"mail": false}));
@@ -197,4 +200,44 @@ async fn profiles_equal_the_last_of_random_lists_on_any_node_of_a_layout() {
             assert_eq!(found["traits"]["plan"].as_str(), plan, "{email} in round {round}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_person_at_a_shared_address_stays_out() {
+    let server = node_with(&[]).await;
+    let list = "traits.email,traits.name\ninfo@f9.example,Bob Ray\ninfo@f9.example,Cat Ray\n";
+    import_text(&server, "list.csv", list, "--snapshot z");
+    let state = call(&server, "GET /v1/import-snapshots/z", Value::Null).await;
+    let mut rows = state["messages"].as_array().unwrap().iter();
+    let key =
+        rows.find(|one| one["traits"]["name"] == "Cat Ray").unwrap()["keys"][1].as_str().unwrap();
+    erase(&server, "e", key, "forget").await;
+    let mut command = at(&server, "import list.csv --snapshot z");
+    command.current_dir(server.dir());
+    fails(command, "0 accepted");
+    assert!(!String::from_utf8(server.export().await).unwrap().contains("Cat"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_row_with_a_new_identifier_is_the_same_row_but_a_lost_column_is_a_question() {
+    let server = node_with(&[]).await;
+    let list = |header: &str, cells: &dyn Fn(u32) -> String| {
+        let rows = (10..22).map(|row| format!("p{row}@shop.example,{}\n", cells(row)));
+        format!("traits.email,{header}\n{}", String::from_iter(rows))
+    };
+    let run = |text: String| import_text(&server, "list.csv", &text, "--snapshot z");
+    run(list("traits.tier", &|_| "gold".to_owned()));
+    let tier = |row| if row == 10 { "" } else { "gold" };
+    let second =
+        run(list("traits.phone,traits.tier", &|row| format!("+120255501{row},{}", tier(row))));
+    assert_eq!(second["snapshot"], json!({"new": 0, "changed": 12, "unchanged": 0, "missing": 0}));
+    for (row, expected) in [(10, None), (11, Some("gold"))] {
+        let found = profile(&server, &format!("email:p{row}@shop.example")).await;
+        assert_eq!(found["traits"]["tier"].as_str(), expected);
+    }
+    let without = list("traits.phone", &|row| format!("+120255501{row}"));
+    std::fs::write(server.dir().join("list.csv"), without).unwrap();
+    let mut command = at(&server, "import list.csv --snapshot z");
+    command.current_dir(server.dir());
+    fails(command, "the file lacks all values of `tier`");
 }

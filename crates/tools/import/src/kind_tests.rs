@@ -126,3 +126,73 @@ fn a_value_with_the_name_of_a_column_makes_no_header_of_its_row() {
         crate::guess_tests::open(table, &crate::file_tests::proposing()).proposal.unwrap();
     assert_eq!(proposal.columns[0].key, "zqa");
 }
+
+#[test]
+fn a_request_with_its_answer_is_a_transcript() {
+    for header in
+        ["user_message,bot_response", "message,agent_reply", "Lead's message,Ivy's message"]
+    {
+        let table = format!("user_id,timestamp,{header}\n7,TIME,Is it open today?,Yes it is open.");
+        let kind: &[&str] = if header.starts_with("message") { &["conversations"] } else { &[] };
+        let table = if kind.is_empty() {
+            table
+        } else {
+            table + "\n7,TIME,And on next Sunday?,No it is not."
+        };
+        let expected =
+            "Chat Message 2025-03-01 Customer: Is it open today?\nAnswer: Yes it is open.";
+        assert_eq!(events(&table, kind, "transcript")[0], expected, "{header}");
+    }
+}
+
+#[test]
+fn scores_without_a_name_or_a_time_are_no_contacts_in_silence() {
+    let table = "cliente_id,nps,comentarios\n7,9,muy bien\n8,3,";
+    assert_eq!(effect(table, &["answers"])["events"], json!({"Survey Answered": 2}));
+}
+
+#[test]
+fn the_only_addresses_of_contacts_are_theirs_unless_they_repeat() {
+    for (addresses, is_taken) in [(6, true), (2, false)] {
+        let rows = (0..6).map(|row| format!("\n+1202555014{row},p{}@b.example", row % addresses));
+        let first = &messages(answered(&format!("telefon,zq{}", String::from_iter(rows)), &[]))[0];
+        assert_eq!(first["traits"].get("email").is_some(), is_taken, "{first}");
+    }
+}
+
+#[test]
+fn no_opt_out_of_a_mailer_is_lost() {
+    let log = "email,event,timestamp\na@b.example,sent,TIME\na@b.example,open,TIME\na@b.example,spam,TIME";
+    assert_eq!(effect(log, &[])["events"]["Email Marked as Spam"], 1);
+    let wide = "email,sent_at,opened,complained\na@b.example,TIME,yes,yes\nc@d.example,TIME,no,no";
+    assert_eq!(effect(wide, &[])["consents"]["email_marketing"]["refused"], 1);
+    for texts in [
+        "phone,event,timestamp\n+12025550111,opt_out,TIME",
+        "user_id,channel,event,timestamp\n7,sms,unsubscribe,TIME\n8,email,unsubscribe,TIME",
+    ] {
+        assert_eq!(effect(texts, &[])["consents"]["sms_marketing"]["refused"], 1, "{texts}");
+    }
+}
+
+#[test]
+fn a_subscription_starts_once_whatever_its_other_columns_say() {
+    let id = |price: &str| {
+        let table =
+            format!("sub_id,customer_id,start_date,cancel_date,mrr\n1,7,2025-01-05,{price}");
+        let sent = messages(answered(&table, &[]));
+        assert_eq!(sent.len(), 1, "a cancellation in the future has not happened");
+        sent[0]["messageId"].clone()
+    };
+    assert_eq!(id(",40"), id("2999-01-01,50"));
+}
+
+#[test]
+fn tickets_that_name_their_order_are_no_orders() {
+    let rows =
+        (1..9).map(|row| format!("\n{row},{row}0,7,TIME,{}", ["aberto", "resolvido"][row % 2]));
+    let table = format!("id,pedido_id,cliente_id,data_abertura,status{}", String::from_iter(rows));
+    assert_eq!(
+        effect(&table, &["tickets"])["events"],
+        json!({"Ticket Opened": 4, "Ticket Solved": 4})
+    );
+}

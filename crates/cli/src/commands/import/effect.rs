@@ -10,8 +10,8 @@ pub(super) fn text(effect: &Effect) -> String {
         text.push_str(&format!("  {subject:<10} {}\n", printable(&line)));
     };
     let found = effect.customers.stored.as_ref().filter(|_| !effect.customers.truncated);
-    let found =
-        found.map(|stored| format!(", {} of stored customers", grouped(stored.lines_found)));
+    let found = found
+        .map(|stored| format!("; a stored customer is found for {}", grouped(stored.lines_found)));
     add("lines", grouped(effect.lines) + &found.unwrap_or_default());
     if let Some(first) = &effect.first_reject {
         add("rejected", format!("{} more; the first is {first}", grouped(effect.rejected)));

@@ -163,8 +163,8 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
     summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
-    let postponed = summary.removed.as_ref().and_then(Removed::warning);
-    for warning in summary.lost.warnings().into_iter().chain(postponed) {
+    let of_removals = summary.removed.as_ref().map(Removed::warnings).unwrap_or_default();
+    for warning in summary.lost.warnings().into_iter().chain(of_removals) {
         eprintln!("warning: {}", printable(&warning));
         summary.warnings.push(warning);
     }

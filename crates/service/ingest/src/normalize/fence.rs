@@ -92,8 +92,9 @@ impl Normalizer<'_> {
         if own.has_removed(*anchor, || id().into()) {
             return Ok(Standing::Removed);
         }
-        // Another customer can log in on the device of an erased person.
-        marked.retain(|(_, _, mark)| *by_day || !mark.is_device);
+        // Another customer can log in on the device of an erased person. The id that an import
+        // derives is no device, and is the only mark of a person at a shared address.
+        marked.retain(|(one, _, mark)| *by_day || !mark.is_device || is_derived(one));
         let mut standing = Standing::Free;
         if sent.is_unknown && !marked.is_empty() {
             let settled = marked.iter().filter(|(_, _, mark)| !own.is_pending(mark));
@@ -132,6 +133,11 @@ impl Normalizer<'_> {
             one.note(Flags::VALUE_DROPPED, Note::ValueDropped);
         }
     }
+}
+
+/// Whether an import has derived the identifier from the others of its row.
+fn is_derived(identifier: &Identifier) -> bool {
+    identifier.namespace.as_str() == "anonymous_id" && identifier.value.starts_with("contact-")
 }
 
 impl Normalized {

@@ -20,6 +20,7 @@ pub use self::lost_values::LostValues;
 use self::money::Ledger;
 pub use self::money::Totals;
 use crate::error::Error;
+use crate::mapping::steps::chats;
 use crate::messages::{Entry, Reject};
 
 /// The events that are counted by name, and the purposes. The others share one entry.
@@ -96,7 +97,13 @@ impl Tally {
     fn add_message(&mut self, entry: &Entry, message: &Value) {
         let (keys, decisions) = (customers::keys(message), decisions(message));
         let Some(customer) = keys.first() else {
-            if !entry.is_further {
+            let has_conversation = !message["properties"]["conversation_id"].is_null();
+            if has_conversation && message.as_object().is_some_and(chats::is_reply) {
+                // A node joins a reply by the id of its conversation.
+                self.effect.lines += 1;
+                *bounded(&mut self.effect.events, message["event"].as_str().unwrap_or_default()) +=
+                    1;
+            } else if !entry.is_further {
                 self.reject(entry.line, "the row has no identifier");
             }
             return;

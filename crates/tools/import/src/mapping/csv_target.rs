@@ -122,7 +122,9 @@ impl FromStr for Target {
             | ["order", "cancelled" | "shipped" | "delivered"]
             | ["ticket", "replied" | "solved" | "updated"]
             | ["subscription", "cancelled" | "ended" | "updated"] => (at(&parts), Kind::Time),
-            ["mailing", "bounced" | "opened" | "clicked"] => (at(&parts), Kind::Bool),
+            ["chat", "senders"]
+            | ["subscription", "row"]
+            | ["mailing", "bounced" | "opened" | "clicked" | "sms"] => (at(&parts), Kind::Bool),
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
             ["item", "price" | "quantity" | "total"]
             | ["order", "refunded"]
@@ -133,6 +135,7 @@ impl FromStr for Target {
             ["traits" | "properties" | "context" | "item" | "account", _, ..]
             | ["order", "status" | "outcome"]
             | ["phone", "country"]
+            | ["chat", "question" | "answer"]
             | ["subscription", "status" | "reason"]
             | ["ticket", "status" | "reply_duration"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),

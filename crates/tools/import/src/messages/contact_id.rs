@@ -94,7 +94,7 @@ fn traits(message: &Map<String, Value>) -> impl Iterator<Item = &Value> {
 }
 
 /// A hash of the words of the name, in any order and letter case.
-fn name_hash(message: &Map<String, Value>) -> Option<u32> {
+pub(crate) fn name_hash(message: &Map<String, Value>) -> Option<u32> {
     let texts =
         traits(message).flat_map(|traits| NAMES.iter().filter_map(|name| traits[*name].as_str()));
     let words = texts.flat_map(|text| text.split([' ', ','])).filter(|word| !word.is_empty());

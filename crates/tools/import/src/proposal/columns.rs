@@ -40,6 +40,11 @@ impl<'a> Planner<'a> {
             Kind::Events => self.map_events(),
         }
         self.map_people();
+        match self.kind {
+            Kind::Conversations => self.find_senders(),
+            Kind::Mailings | Kind::Events => self.refuse_text_messages(),
+            _ => {}
+        }
         self.map_phone_country();
         self.map_consents(file);
         self.map_time();
@@ -193,6 +198,17 @@ impl<'a> Planner<'a> {
                 return;
             }
             "event" if self.has("type") => return,
+            // `Time to response` and `Is reply` are no words.
+            "chat.question" | "chat.answer" if !column.has_sentences() => return,
+            // Without a first name, `Nom` with two words is the whole name.
+            "traits.lastName"
+                if !self.expects("traits.firstName")
+                    && !self.expects("traits.name")
+                    && comparable(&column.name) == "nom"
+                    && column.mostly(|value| value.contains(' ')) =>
+            {
+                "traits.name".to_owned()
+            }
             "ticket.score" if column.several(|value| !self.is_satisfaction(value)) => return,
             "ticket.minutes" | "ticket.hours" | "ticket.days" if !column.has_numbers() => return,
             _ if is_step && is_undated() => return,

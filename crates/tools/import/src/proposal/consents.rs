@@ -247,7 +247,8 @@ impl<'a> Planner<'a> {
         }
         let looks =
             WORDS.patterns.consent.is_in(name) || is_refusal(name) || has_subscriptions(column);
-        if looks && !is_code(name) && !(column.cells.is_empty() && self.sample.is_whole) {
+        let is_id = is_code(name) || WORDS.patterns.id.is_in(name);
+        if looks && !is_id && !(column.cells.is_empty() && self.sample.is_whole) {
             let odd = column.values().find(|value| Answer::of(value).is_err());
             let odd = odd.map(|value| format!(" has values such as `{}`, and", excerpt(value)));
             self.warnings.add(&format!(

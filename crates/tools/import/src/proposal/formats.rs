@@ -203,8 +203,10 @@ impl<'a> Planner<'a> {
                 .any(|id| self.has(id));
         let has_clock =
             |column: &Column| column.values().filter(is_local).any(|one| one.contains(':'));
-        // Some hours change neither the order of a chat nor the plan of a customer.
-        let is_harmless = matches!(self.kind, Kind::Conversations | Kind::Subscriptions);
+        // Some hours change neither the order of a chat nor the plan of a customer. They can
+        // decide between an opt-out and a grant.
+        let is_harmless = matches!(self.kind, Kind::Conversations | Kind::Subscriptions)
+            || self.kind == Kind::Mailings && !self.has_opt_outs();
         if !is_repeatable && !is_harmless && self.column("timestamp").is_some_and(has_clock) {
             let question = Question::new(reason).or("UTC", [("--timezone", "UTC".to_owned())]);
             self.questions.push(question.or_text("--timezone", "", "ZONE"));

@@ -23,7 +23,9 @@ impl<'a> Planner<'a> {
             self.map_customer(index, column);
         }
         if let [(index, column)] = self.addresses()[..]
-            && !self.has_any(Target::is_identifier)
+            // The address of an owner or an agent would repeat.
+            && (!self.has_any(Target::is_identifier)
+                || self.kind == Kind::Contacts && !self.has("traits.email") && column.is_own_in_each_row())
             && self.kind != Kind::Tickets
             && !WORDS.patterns.stranger.is_in(&column.name)
         {
@@ -176,7 +178,11 @@ impl<'a> Planner<'a> {
 
     pub(super) fn is_name_of_customer(&self, column: &Column) -> bool {
         let is_beside_contact = self.expects("traits.email") || self.expects("traits.phone");
-        self.kind == Kind::Contacts || is_beside_contact && !self.varies(column)
+        // Beside a column with the plan, it is not the plan's name.
+        let is_of_subscriber = self.expects("properties.plan")
+            && self.kind == Kind::Subscriptions
+            && column.mostly(|value| value.contains(' '));
+        self.kind == Kind::Contacts || is_of_subscriber || is_beside_contact && !self.varies(column)
     }
 
     fn addresses(&self) -> Vec<(usize, &'a Column)> {
@@ -206,7 +212,9 @@ impl<'a> Planner<'a> {
         let is_candidate = |column: &Column| {
             let is_of_row =
                 self.kind == Kind::Contacts && is_code(&column.name) && column.is_unique();
-            let is_of_person = WORDS.patterns.person.is_in(&column.name);
+            // `Channel of the customer` has the name of a person, and a few words.
+            let has_words = !column.has_ids() && column.distinct().len() < column.cells.len() / 4;
+            let is_of_person = WORDS.patterns.person.is_in(&column.name) && !has_words;
             (is_of_row || is_of_person) && column.mostly(|value| !value.contains([' ', '@']))
         };
         // Secrets and mapped columns are not offered.

@@ -12,6 +12,7 @@
 //!   lets its grants lift no refusal, and rejects it for an erased person.
 //! - A run that stops halfway leaves a true state, and the next one sends the rest.
 
+mod people;
 mod plan;
 mod removals;
 mod rows;
@@ -130,6 +131,12 @@ struct Mark {
     /// Whether the list no longer has the row.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     gone: bool,
+    /// The hash of the name, in a row that has no identifiers but addresses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    person: Option<u32>,
+    /// Whether the list has or had another name at these addresses.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    shared: bool,
     /// Whether it is a further message of a row: a membership, or a consent with its own time.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     further: bool,

@@ -1,19 +1,23 @@
 //! The difference between a list and the state of its snapshot.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
 
 use acquaint_api::imports::ImportRun;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::removals::{Removal, Removals};
-use super::rows::{Rows, keep_address, parsed};
-use super::state::{State, StoredRow};
-use super::{CONSENT, Mark, Missing, SnapshotName, TRAIT, hash};
+use super::removals::{Present, Removal, Removals};
+use super::rows::{self, Rows, keep_address, parsed};
+use super::state::{Resident, State, StoredRow};
+use super::{CONSENT, Mark, Missing, SnapshotName, TRAIT, hash, people};
 use crate::error::Error;
 use crate::mapping::Members;
 use crate::messages::{Entry, Item, Reject, identifiers};
 use crate::proposal::Question;
+
+/// The rows from which a trait that all have lost is a missing column, and no chance.
+const COLUMN_ROWS_MIN: u64 = 10;
 
 /// The rows of a list, by what the last run had of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -46,8 +50,14 @@ pub struct Plan {
 struct Comparing<'a> {
     name: &'a SnapshotName,
     run: ImportRun,
+    residents: HashMap<u64, Resident>,
     changes: Changes,
     removals: Vec<Removal>,
+    present: Present,
+    /// One copy of each set of names in `present`.
+    name_sets: HashSet<Arc<BTreeSet<String>>>,
+    /// The email addresses of the new rows.
+    new_addresses: HashSet<String>,
 }
 
 impl Plan {
@@ -58,103 +68,180 @@ impl Plan {
         mut state: State,
         lines: impl Iterator<Item = Item>,
     ) -> Result<Self, Error> {
-        let rows = Rows::read(lines)?;
-        let changes = Changes { unchanged: rows.repeats, ..Changes::default() };
-        let mut comparing = Comparing { name, run, changes, removals: Vec::new() };
+        let mut items = rows::read(lines)?;
+        let residents = people::keep_ids(&mut items, &state)?;
+        let rows = Rows::of(items)?;
+        let mut comparing = Comparing {
+            name,
+            run,
+            residents,
+            changes: Changes { unchanged: rows.repeats, ..Changes::default() },
+            removals: Vec::new(),
+            present: Present::new(),
+            name_sets: HashSet::new(),
+            new_addresses: HashSet::new(),
+        };
         state.rows.retain(|_, row| row.digest().is_some());
         let known = state.rows.values().filter(|row| !row.is_further).count() as u64;
-        let (mut items, mut present) = (Vec::new(), HashSet::new());
+        let mut items = Vec::new();
         for (key, item) in rows.all {
             match (key, item) {
                 (Some(key), Ok(entry)) => {
                     let stored = state.rows.remove(&key);
-                    items.extend(comparing.compare(&key, entry, stored)?.map(Ok));
-                    present.insert(key);
+                    items.extend(comparing.compare(key, entry, stored)?.map(Ok));
                 }
                 (_, item) => items.push(item),
             }
         }
-        let Comparing { mut changes, mut removals, .. } = comparing;
-        state.rows.retain(|_, row| !row.is_further);
-        changes.missing = state.rows.len() as u64;
+        let lost_column = comparing.lost_column(known);
+        if missing == Some(Missing::Keep)
+            && let Some(name) = &lost_column
+        {
+            comparing.removals.retain(|one| !one.left().contains(name));
+        }
         // A line that cannot be read can be that of any missing row.
         let unread = items.iter().find_map(|item| Some(item.as_ref().err()?.line));
-        let unread = unread.filter(|_| changes.missing > 0 && missing.is_none());
-        if missing != Some(Missing::Keep) && unread.is_none() {
-            removals.extend(state.rows.into_iter().map(|(key, row)| Removal::of_row(key, row)));
-        }
-        let is_doubtful = missing.is_none() && 2 * changes.missing > known;
+        let unread = unread.filter(|_| missing.is_none());
+        comparing.add_missing(state, missing != Some(Missing::Keep) && unread.is_none());
+        let Comparing { changes, removals, present, .. } = comparing;
+        let doubt = match lost_column {
+            _ if 2 * changes.missing > known => {
+                Some(format!("the file lacks {} of the {known} rows", changes.missing))
+            }
+            Some(name) => Some(format!("the file lacks all values of `{}`", &name[TRAIT.len()..])),
+            None => None,
+        };
         Ok(Self {
             changes,
             items,
             removals: Removals::new(name.clone(), run, removals, present),
-            question: is_doubtful.then(|| question(name, changes.missing, known)),
-            warning: unread.map(|line| {
+            question: doubt.filter(|_| missing.is_none()).map(|doubt| question(name, &doubt)),
+            warning: unread.filter(|_| changes.missing > 0).map(|line| {
                 format!("no missing row is cleared, because line {line} is rejected and can be one")
             }),
         })
     }
 }
 
-fn question(name: &SnapshotName, missing: u64, known: u64) -> Question {
+fn question(name: &SnapshotName, doubt: &str) -> Question {
     let flag = |action: Missing| [("--missing", action.name().to_owned())];
-    let name = name.as_str();
-    Question::new(format!("the file lacks {missing} of the {known} rows of the snapshot `{name}`"))
+    Question::new(format!("{doubt} of the snapshot `{}`", name.as_str()))
         .or("it is only a part of the list, and they stay as they are", flag(Missing::Keep))
-        .or("they have left the list, and lose the traits that it has set", flag(Missing::Clear))
+        .or("they have left the list, and their traits are cleared", flag(Missing::Clear))
 }
 
 impl Comparing<'_> {
     /// The message with what has changed in a row, if anything has.
     fn compare(
         &mut self,
-        key: &str,
+        key: String,
         entry: Entry,
         stored: Option<StoredRow>,
     ) -> Result<Option<Entry>, Error> {
         let mut message = parsed(&entry)?;
         // A decision with a time of its own is the same event in every run.
         let is_dated = message.get("type").is_some_and(|kind| kind == "track");
-        if !is_dated {
-            for member in ["messageId", "timestamp", "originalTimestamp"] {
-                message.remove(member);
-            }
-        }
-        let digest = digest(&message, entry.is_further);
+        let time = if is_dated { None } else { remove_time_and_id(&mut message) };
+        // A refusal with another time can be a new one.
+        let is_refusing =
+            decisions(&mut message).is_some_and(|all| all.values().any(|one| *one == false));
+        let digest = digest(&message, entry.is_further, time.filter(|_| is_refusing));
         let is_same_digest = stored.as_ref().is_some_and(|row| row.digest() == Some(&digest));
-        let mut is_sent = !is_same_digest;
-        match stored {
-            _ if entry.is_further => {}
-            None => self.changes.new += 1,
-            Some(stored) => {
-                let names = names_in(&message);
-                is_sent |= remove_unchanged(&mut message, &stored, is_same_digest);
-                let removal = Removal::of_values(key, stored, &names);
-                let changes = &mut self.changes;
-                match is_sent {
-                    true => changes.changed += 1,
-                    false if removal.is_some() => changes.changed += 1,
-                    false => changes.unchanged += 1,
+        let resident = self.residents.get(&entry.line).copied().filter(|_| !entry.is_further);
+        let mut is_sent =
+            !is_same_digest || stored.as_ref().is_some_and(|row| row.resident != resident);
+        if !entry.is_further {
+            let names = self.remember(&key, &message);
+            match stored {
+                None => {
+                    self.changes.new += 1;
+                    let all = identifiers(&message).into_iter().map(|one| one.to_string());
+                    self.new_addresses.extend(all.filter(|key| key.starts_with("email:")));
                 }
-                self.removals.extend(removal);
+                Some(stored) => {
+                    is_sent |= remove_unchanged(&mut message, &stored, is_same_digest);
+                    // A cell that cannot be read is not an empty one.
+                    let removal =
+                        Removal::of_values(&key, stored, &names, entry.remarks.is_empty());
+                    match is_sent || removal.is_some() {
+                        true => self.changes.changed += 1,
+                        false => self.changes.unchanged += 1,
+                    }
+                    self.removals.extend(removal);
+                }
             }
         }
         if !is_sent {
             return Ok(None);
         }
-        let (row, further) = (key.to_owned(), entry.is_further);
-        let mark = Mark { row, digest: Some(digest), further, ..Mark::default() };
+        let mark = Mark {
+            row: key,
+            digest: Some(digest),
+            person: resident.map(|one| one.name),
+            shared: resident.is_some_and(|one| one.is_shared),
+            further: entry.is_further,
+            ..Mark::default()
+        };
         match is_dated {
             true => self.name.mark(&mut message, &mark),
             false => self.name.stamp(&mut message, self.run, &mark),
         }
         Ok(Some(Entry { json: Value::Object(message).to_string(), ..entry }))
     }
+
+    /// Records that the list has a row, and returns the names of its values.
+    fn remember(&mut self, key: &str, message: &Members) -> Arc<BTreeSet<String>> {
+        let names = Arc::new(names_in(message));
+        let names = self.name_sets.get(&names).cloned().unwrap_or(names);
+        self.name_sets.insert(Arc::clone(&names));
+        self.present.insert(key.to_owned(), Arc::clone(&names));
+        names
+    }
+
+    /// A trait that most rows had, and that no row has any more.
+    fn lost_column(&self, known: u64) -> Option<String> {
+        let mut counts: BTreeMap<&String, u64> = BTreeMap::new();
+        for name in self.removals.iter().flat_map(Removal::left) {
+            *counts.entry(name).or_default() += 1;
+        }
+        let is_lost = |(name, count): &(&String, u64)| {
+            name.starts_with(TRAIT)
+                && *count >= COLUMN_ROWS_MIN
+                && 2 * count > known
+                && self.name_sets.iter().all(|names| !names.contains(*name))
+        };
+        counts.into_iter().find(is_lost).map(|(name, _)| name.clone())
+    }
+
+    /// Counts the stored rows that the list lacks, and plans their removals.
+    fn add_missing(&mut self, state: State, clears: bool) {
+        for (key, row) in state.rows.into_iter().filter(|(_, row)| !row.is_further) {
+            // A row has another key when it gains a phone or a login.
+            let has_moved = row.keys.iter().any(|key| self.new_addresses.remove(key));
+            if has_moved {
+                self.changes.new = self.changes.new.saturating_sub(1);
+                self.changes.changed += 1;
+            } else {
+                self.changes.missing += 1;
+            }
+            if has_moved || clears {
+                self.removals.push(Removal::of_row(key, row));
+            }
+        }
+    }
+}
+
+/// Lets a message count at its receipt. Returns the time that it had.
+fn remove_time_and_id(message: &mut Members) -> Option<Value> {
+    message.remove("messageId");
+    let original = message.remove("originalTimestamp");
+    message.remove("timestamp").or(original)
 }
 
 /// The hash of the parts of a message that are sent whole or not at all.
-fn digest(message: &Members, is_further: bool) -> String {
+fn digest(message: &Members, is_further: bool, time: Option<Value>) -> String {
     let mut rest = message.clone();
+    rest.extend(time.map(|time| ("timestamp".to_owned(), time)));
     if !is_further {
         rest.remove("traits");
         if let Some(Value::Object(context)) = rest.get_mut("context") {
@@ -181,7 +268,7 @@ fn names_in(message: &Members) -> BTreeSet<String> {
 }
 
 /// Leaves only the values that differ from the stored ones. Returns whether there are any.
-fn remove_unchanged(message: &mut Members, stored: &StoredRow, has_same_keys: bool) -> bool {
+fn remove_unchanged(message: &mut Members, stored: &StoredRow, is_same_digest: bool) -> bool {
     let mut has_changes = false;
     if let Some(Value::Object(traits)) = message.remove("traits") {
         let mut changed = Members::new();
@@ -195,12 +282,13 @@ fn remove_unchanged(message: &mut Members, stored: &StoredRow, has_same_keys: bo
         message.insert("traits".to_owned(), changed.into());
     }
     if let Some(decisions) = decisions(message) {
-        // A refusal must reach a new address, too.
+        // A refusal is repeated for a new address, and with a new time.
         decisions.retain(|purpose, granted| {
             !stored.has(&format!("{CONSENT}{purpose}"), granted)
-                || !has_same_keys && *granted == false
+                || !is_same_digest && *granted == false
         });
-        has_changes |= !decisions.is_empty();
+        // A node takes no other value, and says so.
+        has_changes |= decisions.values().any(Value::is_boolean);
     }
     has_changes
 }

@@ -3,13 +3,15 @@
 //! A trait is cleared only if its value is the snapshot's: the row has stated it last, and no other
 //! source had given the customer that value before. A consent and an address always stay.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use acquaint_api::imports::ImportRun;
 use acquaint_api::limits::LOOKUP_KEYS_MAX;
 use acquaint_api::profiles::{LookupRequest, ProfileBody, TraitBody, TraitHistoryQuery};
 use acquaint_api::tracking::VerdictKind;
 use acquaint_api::{Service, ServiceError};
+use acquaint_profile::readable::counted;
 use futures::{StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -22,6 +24,9 @@ use crate::transfer::with_service_retries;
 
 /// The customers whose histories are read at the same time.
 const IN_FLIGHT: usize = 8;
+
+/// The rows of a list by the hashes of their keys, each with the names of its values.
+pub(super) type Present = HashMap<String, Arc<BTreeSet<String>>>;
 
 /// The values that one row loses.
 pub(super) struct Removal {
@@ -37,8 +42,7 @@ pub struct Removals {
     run: ImportRun,
     /// In the order of their rows' hashes, which is the same in each step of an upload.
     all: Vec<Removal>,
-    /// The hashes of the keys that the list has.
-    present: HashSet<String>,
+    present: Present,
 }
 
 /// The outcome of the removals so far.
@@ -49,8 +53,16 @@ pub struct Removed {
     pub messages: u64,
     /// The traits that they have cleared.
     pub traits_cleared: u64,
+    /// The traits that stay, because another source or row has stated them too.
+    pub traits_kept: u64,
     /// The rows whose customer cannot be read or written now. The next run tries them again.
     pub postponed: u64,
+}
+
+/// The traits of one removal.
+struct Counts {
+    cleared: u64,
+    kept: u64,
 }
 
 impl Removal {
@@ -59,12 +71,24 @@ impl Removal {
         Self::new(Mark { row, gone: true, ..Mark::default() }, stored)
     }
 
-    /// The removal of the stored values that a row no longer has, if there are any.
-    pub(super) fn of_values(row: &str, stored: StoredRow, kept: &BTreeSet<String>) -> Option<Self> {
+    /// The removal of the stored values that a row no longer has, if there are any. Its consents
+    /// always go, so that the next refusal is sent.
+    pub(super) fn of_values(
+        row: &str,
+        stored: StoredRow,
+        kept: &BTreeSet<String>,
+        has_traits: bool,
+    ) -> Option<Self> {
         let names = stored.values().map(|one| one.name.to_string());
+        let names = names.filter(|name| has_traits || !name.starts_with(TRAIT));
         let left = Vec::from_iter(names.filter(|name| !kept.contains(name)));
         (!left.is_empty())
             .then(|| Self::new(Mark { row: row.to_owned(), left, ..Mark::default() }, stored))
+    }
+
+    /// The names of the values that a present row loses.
+    pub(super) fn left(&self) -> &[String] {
+        &self.mark.left
     }
 
     fn new(mark: Mark, stored: StoredRow) -> Self {
@@ -110,7 +134,7 @@ impl Removals {
         name: SnapshotName,
         run: ImportRun,
         mut all: Vec<Removal>,
-        present: HashSet<String>,
+        present: Present,
     ) -> Self {
         all.sort_by(|one, other| one.mark.row.cmp(&other.mark.row));
         Self { name, run, all, present }
@@ -141,17 +165,18 @@ impl Removals {
                 reads.push(self.message_of(removal, profile, service, retries_max));
             }
         }
-        let messages: Vec<(String, u64)> =
+        let messages: Vec<(String, Counts)> =
             futures::stream::iter(reads).buffered(IN_FLIGHT).try_collect().await?;
         let mut stored = 0;
         if !messages.is_empty() {
             let texts = Vec::from_iter(messages.iter().map(|(json, _)| json.as_str()));
             let call = || service.ingest_in_run(self.run, &texts);
             let verdicts = with_service_retries(retries_max, call).await?.report.verdicts;
-            for ((_, cleared), verdict) in messages.iter().zip(verdicts) {
+            for ((_, counts), verdict) in messages.iter().zip(verdicts) {
                 if verdict.verdict != VerdictKind::Rejected {
                     stored += 1;
-                    removed.traits_cleared = removed.traits_cleared.saturating_add(*cleared);
+                    removed.traits_cleared = removed.traits_cleared.saturating_add(counts.cleared);
+                    removed.traits_kept = removed.traits_kept.saturating_add(counts.kept);
                 }
             }
         }
@@ -162,24 +187,23 @@ impl Removals {
         Ok(true)
     }
 
-    /// The message of a removal, with the number of traits that it clears.
+    /// The message of a removal, with the numbers of its traits.
     async fn message_of(
         &self,
         removal: &Removal,
         profile: &ProfileBody,
         service: &impl Service,
         retries_max: u32,
-    ) -> Result<(String, u64), ServiceError> {
-        let mut keys = profile.identifiers.iter().flatten();
-        // Another row of the same customer can say the same.
-        let is_listed = removal.mark.gone
-            && keys.any(|one| {
-                self.present.contains(&hash(&format!("{}:{}", one.namespace, one.value)))
-            });
+    ) -> Result<(String, Counts), ServiceError> {
+        let keys = profile.identifiers.iter().flatten();
+        let keys = keys.map(|one| hash(&format!("{}:{}", one.namespace, one.value)));
+        let listed = Vec::from_iter(keys.filter_map(|key| self.present.get(&key)));
         let (mut cleared, query) = (Vec::new(), TraitHistoryQuery::default());
         for (name, time) in &removal.traits {
             let stated = profile.traits.as_ref().and_then(|traits| traits.get(name));
             let is_last = matches!(stated, Some(TraitBody::Sourced(one)) if milliseconds(&one.time) == Some(*time));
+            // Another row of the same customer can say the same.
+            let is_listed = listed.iter().any(|names| names.contains(&format!("{TRAIT}{name}")));
             if is_listed || !is_last {
                 continue;
             }
@@ -192,16 +216,30 @@ impl Removals {
         }
         let mut message = removal.message(&cleared);
         self.name.stamp(&mut message, self.run, &removal.mark);
-        Ok((Value::Object(message).to_string(), cleared.len() as u64))
+        // The traits of a row that has another key now are no news.
+        let kept = if listed.is_empty() || !removal.mark.gone {
+            removal.traits.len() - cleared.len()
+        } else {
+            0
+        };
+        Ok((
+            Value::Object(message).to_string(),
+            Counts { cleared: cleared.len() as u64, kept: kept as u64 },
+        ))
     }
 }
 
 impl Removed {
-    /// The warning about postponed rows.
-    pub fn warning(&self) -> Option<String> {
-        let count = self.postponed;
-        (count > 0).then(|| {
-            format!("cannot clear the traits of {count} of the rows now; the next run tries again")
-        })
+    /// The warnings about the traits that were not cleared.
+    pub fn warnings(&self) -> Vec<String> {
+        let kept = (self.traits_kept > 0).then(|| {
+            let traits = counted(self.traits_kept, "trait");
+            format!("{traits} of missing rows or empty cells kept: another source or import has stated them too")
+        });
+        let postponed = (self.postponed > 0).then(|| {
+            let rows = counted(self.postponed, "row");
+            format!("cannot clear the traits of {rows} now; the next run tries again")
+        });
+        kept.into_iter().chain(postponed).collect()
     }
 }

@@ -27,18 +27,26 @@ pub(super) struct Rows {
     pub(super) repeats: u64,
 }
 
+/// All messages and rejects of a list.
+pub(super) fn read(lines: impl Iterator<Item = Item>) -> Result<Vec<Result<Entry, Reject>>, Error> {
+    let (mut items, mut count, mut bytes) = (Vec::new(), 0, 0);
+    for item in lines {
+        let item = item?;
+        count += usize::from(!item.as_ref().is_ok_and(|entry| entry.is_further));
+        bytes += item.as_ref().map_or_else(|one| one.content.len(), |one| one.json.len());
+        if count > ROWS_MAX || bytes > BYTES_MAX {
+            let limit = format!("{ROWS_MAX} rows and {} MiB of messages", BYTES_MAX >> 20);
+            return Err(Error::Invalid(format!("a snapshot exceeds limit {limit}")));
+        }
+        items.push(item);
+    }
+    Ok(items)
+}
+
 impl Rows {
-    pub(super) fn read(lines: impl Iterator<Item = Item>) -> Result<Self, Error> {
+    pub(super) fn of(items: Vec<Result<Entry, Reject>>) -> Result<Self, Error> {
         let (mut rows, mut places) = (Self::default(), HashMap::<String, usize>::new());
-        let (mut count, mut bytes) = (0, 0);
-        for item in lines {
-            let item = item?;
-            count += usize::from(!item.as_ref().is_ok_and(|entry| entry.is_further));
-            bytes += item.as_ref().map_or_else(|one| one.content.len(), |one| one.json.len());
-            if count > ROWS_MAX || bytes > BYTES_MAX {
-                let limit = format!("{ROWS_MAX} rows and {} MiB of messages", BYTES_MAX >> 20);
-                return Err(Error::Invalid(format!("a snapshot exceeds limit {limit}")));
-            }
+        for item in items {
             let key = item.as_ref().ok().map(key_of).transpose()?.flatten();
             let earlier = key.as_ref().and_then(|key| places.get(key)).copied();
             match (earlier.map(|place| &mut rows.all[place].1), item) {

@@ -35,9 +35,19 @@ pub(super) struct StoredRow {
     /// The time of the latest run that has missed it.
     gone: Option<i64>,
     pub(super) is_further: bool,
+    pub(super) resident: Option<Resident>,
     /// The identifiers by which its customer gets a removal.
     pub(super) keys: Vec<String>,
     values: Vec<StoredValue>,
+}
+
+/// The person of a row that has only addresses and a name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Resident {
+    /// The hash of the name.
+    pub(super) name: u32,
+    /// Whether the list has or had another name at the address.
+    pub(super) is_shared: bool,
 }
 
 /// The latest statement of a trait or a consent.
@@ -91,6 +101,7 @@ impl State {
         };
         if row.sent.as_ref().is_none_or(|(latest, _)| *latest <= time) {
             (row.sent, row.keys) = (Some((time, digest)), message.keys);
+            row.resident = mark.person.map(|name| Resident { name, is_shared: mark.shared });
         }
         for (name, value) in &message.traits {
             set(row, format!("{TRAIT}{name}"), Some(hash_of(value)));

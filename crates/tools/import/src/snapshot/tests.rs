@@ -55,6 +55,43 @@ fn people_at_one_address_stay_two_rows() {
 }
 
 #[test]
+fn people_at_one_address_keep_their_ids_in_any_order() {
+    let ids = |sent: &[Value]| Vec::from_iter(sent.iter().map(|one| one["anonymousId"].clone()));
+    let table = |names: &[&str], tier: &str| {
+        let rows = names.iter().map(|name| format!("\n{name},home@b.example,{tier}"));
+        format!("traits.name,traits.email,traits.tier{}", String::from_iter(rows))
+    };
+    let first = run_after(&[], &table(&["Bob Ray", "Cat Ray"], "gold"));
+    let [bob, cat] = [0, 1].map(|row| first[row]["anonymousId"].clone());
+    assert_eq!(
+        ids(&run_after(&first, &table(&["Cat Ray", "Bob Ray"], "new"))),
+        [cat.clone(), bob.clone()]
+    );
+    // The same holds if one of them was erased, and so has no state.
+    for earlier in [&first[..], &first[..1], &first[1..]] {
+        assert_eq!(
+            ids(&run_after(earlier, &table(&["Cat Ray"], "new"))),
+            std::slice::from_ref(&cat)
+        );
+        let both = run_after(earlier, &table(&["Cat Ray", "Bob Ray"], "new"));
+        assert_eq!(ids(&both), [cat.clone(), bob.clone()]);
+    }
+    let alone = run_after(&[], &table(&["Ann Ash"], "gold"));
+    assert_eq!(ids(&run_after(&alone, &table(&["Ann Elm"], "gold"))), ids(&alone));
+}
+
+#[test]
+fn a_refusal_is_sent_again_with_a_new_time_and_a_grant_is_not() {
+    for (cell, count) in [("no", 1), ("yes", 0)] {
+        let table =
+            |day| format!("userId,consent.mail,timestamp\n7,{cell},2026-01-0{day}T10:00:00Z");
+        let first = run_after(&[], &table(1));
+        assert_eq!(run_after(&first, &table(1)).len(), 0);
+        assert_eq!(run_after(&first, &table(2)).len(), count, "{cell}");
+    }
+}
+
+#[test]
 fn a_refusal_is_sent_again_with_a_new_address() {
     let table = |email| format!("userId,traits.email,consent.mail,consent.sms\n7,{email},no,yes");
     let sent = run_after(&run_after(&[], &table("a@b.example")), &table("c@d.example"));

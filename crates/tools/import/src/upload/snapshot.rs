@@ -110,8 +110,8 @@ pub(super) async fn send(
         let is_whole = items.peek().is_none_or(|next| line_of(next) > last);
         progress.line = last - u64::from(!is_whole);
     }
-    progress.unchanged = 0;
-    progress.unchanged = u64::from(progress.rows).saturating_sub(progress.done()) as u32;
+    // The rows that have no verdict by now were not sent.
+    progress.unchanged += u64::from(progress.rows).saturating_sub(progress.done()) as u32;
     let removed = progress.removed.get_or_insert_default();
     while plan.removals.send_next(service, 0, &mut progress.removal, removed).await? {
         if step.is_over() {

@@ -46,7 +46,9 @@ const KINDS: Input = Input::Choice(&[
 ]);
 const DATES: Input = Input::Choice(&[("dmy", "day first"), ("mdy", "month first")]);
 const NUMBERS: Input = Input::Choice(&[(".", "1,234.5"), (",", "1.234,5")]);
-const SETTINGS: [Setting; 8] = [
+const MISSING: Input =
+    Input::Choice(&[("clear", "lose their traits"), ("keep", "stay as they are")]);
+const SETTINGS: [Setting; 9] = [
     setting("A row is", "--kind", KINDS),
     setting("Time zone", "--timezone", Input::Text("Europe/Berlin")),
     Setting {
@@ -58,6 +60,7 @@ const SETTINGS: [Setting; 8] = [
     setting("Sheet", "--sheet", Input::Text("Customers")),
     setting("Line of the header", "--header-line", Input::Text("3")),
     setting("Snapshot: keep a repeated list in step", "--snapshot", Input::Text("members")),
+    setting("Its missing rows", "--missing", MISSING),
 ];
 
 const fn setting(label: &'static str, flag: &'static str, input: Input) -> Setting {

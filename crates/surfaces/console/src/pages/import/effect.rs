@@ -26,6 +26,9 @@ pub(super) fn view(effect: &Effect, changes: Option<&Changes>) -> Markup {
     };
     html! {
         (figures(&[&customers[..], &[("Rejected rows", effect.rejected)]].concat()))
+        @if changes.is_some_and(|changes| changes.missing > 0) {
+            p.quiet { "Missing rows lose the traits that this snapshot has set, unless you keep them." }
+        }
         dl {
             @if let Some(stored) = &effect.customers.stored {
                 dt { "Rows of stored customers" }

@@ -40,7 +40,7 @@ pub(super) fn with_file(viewer: &Viewer, content: Markup) -> Response {
             (step(content))
         }
     };
-    let about = "Customers, orders, tickets or answers to a survey. You see the effect before \
+    let about = "Customers, orders, tickets, subscriptions and more. You see the effect before \
                  anything is stored.";
     page(viewer, "Import a list", about, form)
 }

@@ -124,13 +124,13 @@ fn outcome(progress: &Progress) -> Markup {
     if let Some(removed) = &progress.removed {
         counts.push(("Traits cleared", removed.traits_cleared));
     }
-    let postponed = progress.removed.as_ref().and_then(Removed::warning);
+    let of_removals = progress.removed.iter().flat_map(Removed::warnings);
     html! {
         (figures(&counts))
         @for (note, count, line) in progress.notes() {
             p.notice { (sentence(note)) " " (counted(count, "time")) ", first in line " (line) "." }
         }
-        @for warning in progress.lost.warnings().into_iter().chain(postponed) { p.notice.warn { (sentence(&warning)) } }
+        @for warning in progress.lost.warnings().into_iter().chain(of_removals) { p.notice.warn { (sentence(&warning)) } }
         @if progress.unmarked > 0 {
             p.notice.warn { "Some rows cannot be undone, because a server needs an upgrade." }
         }

@@ -32,9 +32,22 @@ impl State {
     }
 }
 
+/// Derives the id of a start from its customer, time and subscription alone. Columns such as the
+/// price change from file to file.
+fn fix_start(row: &mut Draft) {
+    let named = row.message.get("properties").map(|all| NAMING.map(|name| all[name].clone()));
+    if let Some(named) = named.filter(|named| !named[0].is_null()) {
+        let mut start = row.message.clone();
+        start.insert("properties".to_owned(), json!(named));
+        row.stands_for = Some(start);
+    }
+}
+
 /// Turns the members `subscription.…` into a further event.
 pub(super) fn add_steps(row: &mut Draft) -> Result<(), String> {
     let Some(steps) = row.message.remove("subscription") else { return Ok(()) };
+    let has_passed =
+        |time: Option<&Value>| time.and_then(instant).is_some_and(|one| one <= Timestamp::now());
     let [cancelled, ended, updated] = ["cancelled", "ended", "updated"].map(|one| steps.get(one));
     let state = match steps["status"].as_str() {
         Some(status) => State::of(status).ok_or_else(|| {
@@ -43,10 +56,14 @@ pub(super) fn add_steps(row: &mut Draft) -> Result<(), String> {
                  translates it"
             )
         })?,
-        None if cancelled.is_some() => State::Cancelled,
-        None if ended.and_then(instant).is_some_and(|end| end <= Timestamp::now()) => State::Ended,
+        None if has_passed(cancelled) => State::Cancelled,
+        None if has_passed(ended) => State::Ended,
         None => State::Running,
     };
+    // Without a time, the row becomes its last step.
+    if state == State::Running || row.message.contains_key("timestamp") {
+        fix_start(row);
+    }
     let (event, time) = match state {
         State::Running => return Ok(()),
         State::Paused => ("Subscription Paused", updated),

@@ -1,5 +1,7 @@
 //! The columns of conversations: the words, and the side that speaks.
 
+use std::collections::HashSet;
+
 use acquaint_profile::reading::{SIDES, Side};
 
 use crate::mapping::{WORDS, comparable, member};
@@ -9,19 +11,22 @@ use crate::proposal::sample::{Column, Sample};
 use crate::proposal::statuses::unknown_question;
 
 const SIDE: &str = "properties.from";
+const ANSWER: &str = "chat.answer";
 const TEXT: &str = "properties.text";
 /// The different values up to which a column of any name can have the sides.
 const SIDES_MAX: usize = 3;
 /// The different values up to which a column with the name of the side has no names of people.
 const ROLES_MAX: usize = 6;
 
-/// Whether a table has the customer's side and another one, and words.
+/// Whether a table has words with the customer's side and another one, or two messages in a row.
 pub(super) fn are_in(sample: &Sample) -> bool {
     // The roles in a list of users look the same, but each user has one row.
     let is_list = sample.columns.iter().any(|one| one.has_addresses() && one.is_unique());
+    let texts = Vec::from_iter(sample.columns.iter().filter(|one| one.has_sentences()));
+    let messages = texts.iter().filter(|one| comparable(&one.name).ends_with("message"));
     !is_list
-        && sample.columns.iter().any(Column::has_sides)
-        && sample.columns.iter().any(Column::has_sentences)
+        && (messages.count() > 1
+            || !texts.is_empty() && sample.columns.iter().any(Column::has_sides))
 }
 
 impl Column {
@@ -36,7 +41,9 @@ impl Column {
 impl<'a> Planner<'a> {
     pub(in crate::proposal) fn map_conversations(&mut self) {
         self.constant("event", "Chat Message");
-        let is_whole = self.has("properties.transcript");
+        self.pair_turns();
+        let is_whole =
+            ["properties.transcript", "chat.question", ANSWER].iter().any(|one| self.has(one));
         if !self.has(TEXT) && !is_whole {
             self.map_longest_text(TEXT, "the words");
         }
@@ -60,6 +67,55 @@ impl<'a> Planner<'a> {
                 question.or(format!("{who} writes"), [translation(sides, value, name_of(side))])
             })
         });
+    }
+
+    /// Finds out whether the identifier is that of the writer, who can be an employee.
+    pub(in crate::proposal) fn find_senders(&mut self) {
+        let identifier =
+            ["userId", "traits.email", "traits.phone"].iter().find_map(|one| self.column(one));
+        let (Some(sides), Some(identifier)) = (self.column(SIDE), identifier) else { return };
+        let conversations = self.column("properties.conversation_id");
+        let (mut of_customers, mut of_others) = (HashSet::new(), Vec::new());
+        for (line, side) in &sides.cells {
+            let Some(id) = identifier.at(*line) else { continue };
+            let writer = (conversations.and_then(|all| all.at(*line)), id);
+            match WORDS.side(self.formats.replacement(&sides.key, side).unwrap_or(side)) {
+                Some(Side::Customer) => drop(of_customers.insert(writer)),
+                Some(_) => of_others.push(writer),
+                None => {}
+            }
+        }
+        // A company also writes to customers who never answer, but not only to those.
+        let are_apart = of_others.iter().all(|writer| !of_customers.contains(writer));
+        if are_apart
+            && !of_customers.is_empty()
+            && !of_others.is_empty()
+            && !self.has("chat.senders")
+        {
+            self.constant("chat.senders", "yes");
+            self.warnings.add(&format!(
+                "`{}` names the writer, so the replies find their customer by the id of the \
+                 conversation",
+                identifier.name
+            ));
+        }
+    }
+
+    /// Completes a row that has a request and its answer.
+    fn pair_turns(&mut self) {
+        let Some(other) = [["chat.question", ANSWER], [ANSWER, "chat.question"]]
+            .into_iter()
+            .find_map(|[one, other]| (self.has(one) && !self.has(other)).then_some(other))
+        else {
+            return;
+        };
+        match self.index(TEXT).filter(|index| !self.is_given[*index]) {
+            Some(index) => {
+                self.taken.retain(|(own, _)| *own != Some(index));
+                self.assign(index, other);
+            }
+            None => self.map_longest_text(other, "the other side's words"),
+        }
     }
 
     fn map_side(&mut self) {

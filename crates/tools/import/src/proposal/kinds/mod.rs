@@ -6,7 +6,7 @@ mod subscriptions;
 
 use super::question::Question;
 use super::sample::{Column, Sample, is_date};
-use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, comparable};
+use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, WORDS, comparable};
 
 /// The repeated customers from which a table is no plain list of contacts.
 const REPEATS_MIN: usize = 3;
@@ -43,6 +43,10 @@ pub(super) fn of_mapping(
     match constant("type").map(|one| one.target()) {
         Some("identify" | "group" | "alias") => Some(Kind::Contacts),
         Some("page" | "screen") => Some(Kind::Events),
+        // Many mailers call their column `event`. A mapping without gaps keeps its messages.
+        _ if has_column("event") && targets.contains(&None) && mailings::are_in(sample) => {
+            Some(Kind::Mailings)
+        }
         _ => (has_column("event") || has_column("type")).then_some(Kind::Events),
     }
 }
@@ -72,7 +76,10 @@ pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
     let sign = Sign::of(&names, has_numbers, Evidence { is_dated, repeats, has_amounts });
     let kinds = sign.map_or(vec![Kind::Contacts], |sign| sign.kinds.clone());
     // The values decide only where the names show nothing more special.
-    if !is_dated || !matches!(kinds[0], Kind::Contacts | Kind::Events) {
+    if kinds == [Kind::Orders] && !has_amounts && sample.columns.iter().any(has_ticket_statuses) {
+        // A ticket names the order that it is about.
+        vec![Kind::Tickets, Kind::Orders]
+    } else if !is_dated || !matches!(kinds[0], Kind::Contacts | Kind::Events) {
         kinds
     } else if mailings::are_in(sample) {
         vec![Kind::Mailings]
@@ -81,6 +88,14 @@ pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
     } else {
         kinds
     }
+}
+
+/// Whether a column has open and solved, in words that no order has.
+fn has_ticket_statuses(column: &Column) -> bool {
+    let (open, solved) = (&WORDS.tickets.open, &WORDS.tickets.solved);
+    column.is_category()
+        && column.mostly(|value| open.has(value) || solved.has(value))
+        && column.values().any(|value| solved.has(value) && WORDS.outcome(value).is_none())
 }
 
 /// Whether more than a quarter of the values are repetitions.

@@ -19,6 +19,7 @@ const MEANINGS: [(&str, &str); 4] = [
 impl<'a> Planner<'a> {
     pub(in crate::proposal) fn map_subscriptions(&mut self) {
         self.constant("event", "Subscription Started");
+        self.constant("subscription.row", "yes");
         self.map_period(&ENDS, None);
         if !self.has(STATUS) {
             self.map_status(STATUS, |value| State::of(value).is_some());
