@@ -192,7 +192,29 @@ fn tickets_that_name_their_order_are_no_orders() {
         (1..9).map(|row| format!("\n{row},{row}0,7,TIME,{}", ["aberto", "resolvido"][row % 2]));
     let table = format!("id,pedido_id,cliente_id,data_abertura,status{}", String::from_iter(rows));
     assert_eq!(
-        effect(&table, &["tickets"])["events"],
+        effect(&table, &["tickets", "=timestamp"])["events"],
         json!({"Ticket Opened": 4, "Ticket Solved": 4})
     );
+}
+
+#[test]
+fn a_sent_mail_can_have_its_name_in_the_event() {
+    let rows = ["sent_weekly_digest", "email_open", "email_clickthrough"]
+        .map(|one| format!("\n7,TIME,{one}"));
+    let events = &effect(&format!("user_id,occurred_at,action{}", rows.concat()), &[])["events"];
+    assert_eq!(*events, json!({"Email Sent": 1, "Email Opened": 1, "Email Link Clicked": 1}));
+}
+
+#[test]
+fn a_discount_is_not_offered_as_the_amount() {
+    let table = "order_id,customer_id,quantity,discount_rate\n1,7,2,0.10\n2,8,1,0.05";
+    assert_eq!(effect(table, &[])["orders"]["XXX"]["revenue"], "0.00");
+}
+
+#[test]
+fn the_events_of_one_mail_are_no_duplicates_of_each_other() {
+    let table = "user_id,message_id,event_name,time\n7,m1,Email Open,1735689600\n7,m1,Unsubscribe,1735689660";
+    let sent = messages(answered(table, &[]));
+    assert_eq!(sent[1]["event"], "Unsubscribed");
+    assert_ne!(sent[0]["messageId"], sent[1]["messageId"]);
 }

@@ -62,7 +62,10 @@ impl Words {
     /// The event of a mailer that a value such as `open` or `Opened Email` names.
     pub(crate) fn mailing(&self, text: &str) -> Option<&str> {
         let word = self.patterns.mail.removed(text);
-        self.mailings.iter().find(|(_, list)| list.has(&word)).map(|(event, _)| event.as_str())
+        let event = |word: &str| self.mailings.iter().find(|(_, list)| list.has(word));
+        // `sent_weekly_digest` names its mail, but `app_open` is no event of a mailer.
+        let sent = || event(word.split(' ').next()?).filter(|(event, _)| *event == "Email Sent");
+        event(&word).or_else(sent).map(|(event, _)| event.as_str())
     }
 
     /// The outcome of any known status.

@@ -198,6 +198,8 @@ impl<'a> Planner<'a> {
                 return;
             }
             "event" if self.has("type") => return,
+            // The events of one mail share its id. A node would drop all but one as duplicates.
+            "messageId" if self.names_different_rows(column) => return,
             // `Time to response` and `Is reply` are no words.
             "chat.question" | "chat.answer" if !column.has_sentences() => return,
             // Without a first name, `Nom` with two words is the whole name.

@@ -98,7 +98,9 @@ impl<'a> Planner<'a> {
         let mut candidates = self.unmapped();
         candidates.retain(|(_, column)| {
             let has_cents = column.mostly(|value| value.contains(['.', ',']));
-            column.kind() == ":number" && (has_cents || WORDS.patterns.money.is_in(&column.name))
+            let (name, patterns) = (&column.name, &WORDS.patterns);
+            let is_money = patterns.money.is_in(name);
+            column.kind() == ":number" && (is_money || has_cents && !patterns.discount.is_in(name))
         });
         if candidates.is_empty() {
             return;

@@ -79,7 +79,7 @@ pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
     if kinds == [Kind::Orders] && !has_amounts && sample.columns.iter().any(has_ticket_statuses) {
         // A ticket names the order that it is about.
         vec![Kind::Tickets, Kind::Orders]
-    } else if !is_dated || !matches!(kinds[0], Kind::Contacts | Kind::Events) {
+    } else if !(kinds[0] == Kind::Events || kinds[0] == Kind::Contacts && is_dated) {
         kinds
     } else if mailings::are_in(sample) {
         vec![Kind::Mailings]

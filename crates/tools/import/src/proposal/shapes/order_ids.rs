@@ -42,6 +42,15 @@ impl Planner<'_> {
         self.questions.insert(0, question);
     }
 
+    /// Whether two rows have the same id, and differ in another column.
+    pub(in crate::proposal) fn names_different_rows(&self, ids: &Column) -> bool {
+        let mut first_lines = HashMap::new();
+        ids.cells.iter().any(|(line, id)| {
+            let first = *first_lines.entry(id).or_insert(*line);
+            first != *line && self.sample.columns.iter().any(|one| one.differs(first, *line))
+        })
+    }
+
     /// Whether values repeat, and four in five repetitions have the same customer and time.
     fn joins_rows(&self, ids: &Column) -> bool {
         let shared = self.columns_with(|one| is_identifier(one) || path(one) == "timestamp");
