@@ -218,3 +218,10 @@ fn the_events_of_one_mail_are_no_duplicates_of_each_other() {
     assert_eq!(sent[1]["event"], "Unsubscribed");
     assert_ne!(sent[0]["messageId"], sent[1]["messageId"]);
 }
+
+#[test]
+fn ratings_of_tickets_are_no_open_tickets_in_silence() {
+    let table = "csat_id,ticket_id,customer_id,agent_id,rating,submitted_at\n1,T1,7,A1,4,TIME";
+    let file = crate::guess_tests::open(table, &crate::file_tests::proposing());
+    assert_eq!(file.questions()[0].choices[0].flags, [("--kind", "answers".to_owned())]);
+}

@@ -105,7 +105,9 @@ impl<'a> Planner<'a> {
         }
         let mut dated = self.unmapped();
         dated.retain(|(_, column)| column.has_dates());
-        if let Some(earliest) = self.earliest_time().filter(|_| self.kind != Kind::Tickets) {
+        // A purchase can precede a ticket, and the due day a payment.
+        let may_follow = matches!(self.kind, Kind::Tickets | Kind::Payments);
+        if let Some(earliest) = self.earliest_time().filter(|_| !may_follow) {
             dated = vec![earliest];
         }
         let rows = self.kind.name();
