@@ -241,3 +241,21 @@ async fn a_row_with_a_new_identifier_is_the_same_row_but_a_lost_column_is_a_ques
     command.current_dir(server.dir());
     fails(command, "the file lacks all values of `tier`");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn kept_columns_all_stay_and_hide_no_later_refusal() {
+    let server = node_with(&[]).await;
+    let run = |header: &str, cells: &dyn Fn(u32) -> &'static str| {
+        let rows = String::from_iter((0..12).map(|row| format!("u{row},{}\n", cells(row))));
+        let list = format!("userId,{header}\n{rows}");
+        import_text(&server, "list.csv", &list, "--snapshot z --missing keep")
+    };
+    run("traits.city,traits.tier,consent.mail", &|row| {
+        if row == 0 { ",gold,no" } else { "Ulm,gold,no" }
+    });
+    run("consent.mail", &|_| "");
+    assert_eq!(traits(&server, "u0").await, json!({"tier": "gold"}));
+    call(&server, "PUT /v1/profiles/user_id:u1/consents/mail", json!({"granted": true})).await;
+    run("consent.mail", &|_| "no");
+    assert_eq!(consents(&server, "user_id:u1").await, json!({"mail": false}));
+}

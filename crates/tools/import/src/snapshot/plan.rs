@@ -93,18 +93,16 @@ impl Plan {
                 (_, item) => items.push(item),
             }
         }
-        let lost_column = comparing.lost_column(known);
-        if missing == Some(Missing::Keep)
-            && let Some(name) = &lost_column
-        {
-            comparing.removals.retain(|one| !one.left().contains(name));
+        let lost_columns = comparing.lost_columns(known);
+        if missing == Some(Missing::Keep) {
+            comparing.removals.retain_mut(|one| one.spare(&lost_columns));
         }
         // A line that cannot be read can be that of any missing row.
         let unread = items.iter().find_map(|item| Some(item.as_ref().err()?.line));
         let unread = unread.filter(|_| missing.is_none());
         comparing.add_missing(state, missing != Some(Missing::Keep) && unread.is_none());
         let Comparing { changes, removals, present, .. } = comparing;
-        let doubt = match lost_column {
+        let doubt = match lost_columns.first() {
             _ if 2 * changes.missing > known => {
                 Some(format!("the file lacks {} of the {known} rows", changes.missing))
             }
@@ -198,8 +196,8 @@ impl Comparing<'_> {
         names
     }
 
-    /// A trait that most rows had, and that no row has any more.
-    fn lost_column(&self, known: u64) -> Option<String> {
+    /// The traits that most rows had, and that no row has any more.
+    fn lost_columns(&self, known: u64) -> Vec<String> {
         let mut counts: BTreeMap<&String, u64> = BTreeMap::new();
         for name in self.removals.iter().flat_map(Removal::left) {
             *counts.entry(name).or_default() += 1;
@@ -210,7 +208,7 @@ impl Comparing<'_> {
                 && 2 * count > known
                 && self.name_sets.iter().all(|names| !names.contains(*name))
         };
-        counts.into_iter().find(is_lost).map(|(name, _)| name.clone())
+        counts.into_iter().filter(is_lost).map(|(name, _)| name.clone()).collect()
     }
 
     /// Counts the stored rows that the list lacks, and plans their removals.

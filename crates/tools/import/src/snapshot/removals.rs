@@ -91,6 +91,14 @@ impl Removal {
         &self.mark.left
     }
 
+    /// Leaves these values as they are. Returns whether the row still loses any: the end of a
+    /// refusal must be recorded, or the next one would not be sent.
+    pub(super) fn spare(&mut self, names: &[String]) -> bool {
+        self.mark.left.retain(|name| !names.contains(name));
+        self.traits.retain(|(name, _)| !names.contains(&format!("{TRAIT}{name}")));
+        !self.mark.left.is_empty()
+    }
+
     fn new(mark: Mark, stored: StoredRow) -> Self {
         let lost = stored
             .values()
