@@ -1,7 +1,7 @@
 //! `acquaint cluster`: creates a cluster, changes its members, and shows its status.
 //!
 //! ```text
-//! setup ─► serve ─► init ─► (serve, join)… ─► status, layout, transfer-leader, drain, compare ─► remove
+//! setup ─► serve ─► init ─► (serve, join)… ─► status, layout, drain, compare, … ─► remove
 //! ```
 
 mod compare;

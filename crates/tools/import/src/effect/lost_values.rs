@@ -11,13 +11,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{customers, decisions};
-use crate::messages::Entry;
+use crate::messages::{ADDRESSES, Entry};
 use crate::warnings::excerpt;
 
 /// The duplicates of one import that are looked up.
 const COMPARED_MAX: u32 = 100_000;
-/// A customer can have several of these, of which the profile shows one.
-const IDENTIFYING: [&str; 2] = ["email", "phone"];
 
 /// The outcome of comparing the duplicates of an import with their profiles.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -125,7 +123,7 @@ impl Row {
             };
             let (name, value) = own.get_key_value(name.as_str())?;
             let name = name.as_str();
-            (!IDENTIFYING.contains(&name) && contradicts(stored, value)).then_some(name)
+            (!ADDRESSES.contains(&name) && contradicts(stored, value)).then_some(name)
         })
     }
 }

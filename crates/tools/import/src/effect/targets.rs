@@ -36,8 +36,8 @@ struct Better<'a> {
 
 /// Adds a question or a warning if another target would find more customers.
 pub(super) async fn compare(proposal: &mut Proposal, service: &impl Service, warnings: &Warnings) {
-    let has_other_question = proposal.questions.len() > usize::from(proposal.lacks_identifier);
-    if proposal.ids.is_empty() || has_other_question && !proposal.lacks_identifier {
+    // Other questions come first, unless the lookups help to choose the identifier.
+    if proposal.ids.is_empty() || !proposal.questions.is_empty() && !proposal.lacks_identifier {
         return;
     }
     let ids = std::mem::take(&mut proposal.ids);

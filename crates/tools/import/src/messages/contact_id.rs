@@ -24,6 +24,8 @@ use crate::values::cells::{self, NAMESPACES};
 
 /// Hexadecimal digits of a derived id.
 const DIGITS: usize = 24;
+/// The traits that are identifiers too, and of which a customer can have several.
+pub(crate) const ADDRESSES: [&str; 2] = ["email", "phone"];
 /// The traits whose words make the name in a derived id.
 const NAMES: [&str; 8] = [
     "firstName",
@@ -64,7 +66,7 @@ impl ContactIds {
             return Ok(());
         }
         let mut id = derive(&identifiers);
-        let is_address = |one: &Identifier| ["email", "phone"].contains(&one.namespace.as_str());
+        let is_address = |one: &Identifier| ADDRESSES.contains(&one.namespace.as_str());
         if identifiers.iter().all(is_address) {
             let patterns = || MAILBOXES.namespaces.iter().flat_map(|rule| &rule.shared_patterns);
             let is_shared =
@@ -106,7 +108,7 @@ pub(crate) fn name_hash(message: &Map<String, Value>) -> Option<u32> {
 /// The identifiers in fields with several.
 fn listed(message: &Map<String, Value>) -> BTreeSet<Identifier> {
     let mut found = BTreeSet::new();
-    for namespace in ["email", "phone"] {
+    for namespace in ADDRESSES {
         let fields = traits(message).filter_map(|traits| traits[namespace].as_str());
         let values = fields.flat_map(|field| cells::identifiers(namespace, field));
         found
@@ -132,7 +134,7 @@ pub(crate) fn identifiers(message: &Map<String, Value>) -> BTreeSet<Identifier> 
     let external_ids = context.and_then(|context| context.get("externalIds"));
     let mut found = BTreeSet::new();
     for traits in traits(message) {
-        for namespace in ["email", "phone"] {
+        for namespace in ADDRESSES {
             found.extend(identifier(&NAMESPACES, namespace, traits.get(namespace)));
         }
     }

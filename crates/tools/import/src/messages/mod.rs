@@ -9,7 +9,7 @@ mod lines;
 mod message_id;
 mod table_lines;
 
-pub(crate) use contact_id::{identifier, identifiers, name_hash};
+pub(crate) use contact_id::{ADDRESSES, identifier, identifiers, name_hash};
 pub(crate) use entries::Entries;
 pub use entry::{Entry, Item, Reject};
 pub use exported::{Exported, Restored};

@@ -1,7 +1,8 @@
 //! The people at one address, who keep their anonymous ids from run to run.
 //!
-//! An import gives the first name at an address the plain id, and each other one an id with the hash
-//! of the name. In a list that changes, the next person would so take over the first one's profile.
+//! An import gives the first name at an address the plain id, and each other one an id with the
+//! hash of the name. In a list that changes, the next person would take over the first one's
+//! profile.
 
 use std::collections::HashMap;
 
@@ -11,7 +12,7 @@ use super::hash;
 use super::rows::parsed;
 use super::state::{Resident, State};
 use crate::error::Error;
-use crate::messages::{Entry, Reject, identifiers, name_hash};
+use crate::messages::{ADDRESSES, Entry, Reject, identifiers, name_hash};
 
 /// The length of a derived id without the hash of a name.
 const PLAIN_BYTES: usize = "contact-".len() + 24;
@@ -80,9 +81,7 @@ impl Named {
         let message = parsed(entry)?;
         let id = message.get("anonymousId").and_then(Value::as_str).unwrap_or_default();
         let has_only_addresses = !message.contains_key("userId")
-            && identifiers(&message)
-                .iter()
-                .all(|one| ["email", "phone"].contains(&one.namespace.as_str()));
+            && identifiers(&message).iter().all(|one| ADDRESSES.contains(&one.namespace.as_str()));
         let plain =
             id.get(..PLAIN_BYTES).filter(|_| id.starts_with("contact-") && has_only_addresses);
         Ok(plain.zip(name_hash(&message)).map(|(plain, name)| {

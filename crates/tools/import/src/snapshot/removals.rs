@@ -16,10 +16,11 @@ use futures::{StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::rows::{ADDRESSES, add_id};
+use super::rows::add_id;
 use super::state::{StoredRow, milliseconds};
 use super::{Mark, SnapshotName, TRAIT, hash};
 use crate::mapping::Members;
+use crate::messages::ADDRESSES;
 use crate::transfer::with_service_retries;
 
 /// The customers whose histories are read at the same time.

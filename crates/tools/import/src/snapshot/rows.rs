@@ -10,13 +10,11 @@ use serde_json::{Value, json};
 use super::{ROWS_MAX, hash};
 use crate::error::Error;
 use crate::mapping::{Members, consents, object};
-use crate::messages::{Entry, Item, Reject, identifier};
+use crate::messages::{ADDRESSES, Entry, Item, Reject, identifier};
 use crate::values::cells::{self, NAMESPACES};
 
 /// The size of all messages of a list.
 const BYTES_MAX: usize = 1 << 30;
-/// The traits that are identifiers, too.
-pub(super) const ADDRESSES: [&str; 2] = ["email", "phone"];
 
 /// The messages of a file, in its order.
 #[derive(Default)]

@@ -2,7 +2,8 @@
 //!
 //! - A request and its answer become one transcript. As two messages with one time, they would
 //!   invent a first response.
-//! - A reply loses the identifiers of the employee who wrote it. A node joins it by its conversation.
+//! - A reply loses the identifiers of the employee who wrote it. A node joins it by its
+//!   conversation.
 
 use acquaint_profile::reading::Side;
 use serde_json::Value;

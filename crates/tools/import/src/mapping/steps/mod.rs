@@ -7,8 +7,8 @@ pub(crate) mod tickets;
 
 use super::draft::Draft;
 
-/// Turns the members `ticket.…`, `subscription.…` and `mailing.…` into further events, and reads those of
-/// `chat.…`.
+/// Turns the members `ticket.…`, `subscription.…` and `mailing.…` into further events, and reads
+/// those of `chat.…`.
 pub(crate) fn add_all(row: &mut Draft) -> Result<(), String> {
     chats::complete(row)?;
     mailings::add_steps(row);
