@@ -19,6 +19,9 @@ from rows import figure, print_row
 PUBLIC_CHANNELS = {"web", "app"}
 # The channel of the kiosks and staff tablets.
 STORE = "store"
+# The generator's truth under other headers. In the second file, a household counts as one person.
+PERSONS, HOUSEHOLDS = "persons.csv", "households.csv"
+TRUTHS = {PERSONS: "messageId,person_id,household,cls", HOUSEHOLDS: "messageId,who,person_id,cls"}
 TOKEN = "accuracy-token"
 # The secret decides between equally strong links.
 WORKSPACE = f"""
@@ -39,9 +42,8 @@ class Shop:
         rows = (folder / "truth.csv").read_text().splitlines()[1:]
         self.channels = {row.split(",")[0]: row.split(",")[3] for row in rows}
         # The channel becomes the class of a message, so that a score can leave one out.
-        (folder / "classes.csv").write_text("\n".join(["messageId,person_id,household,cls", *rows]))
-        # The generator does not name the owners of identifiers. Only oracle and bound need them.
-        (folder / "owners.csv").write_text("ns,value,owners\n")
+        for name, header in TRUTHS.items():
+            (folder / name).write_text("\n".join([header, *rows]))
 
     def run(self, line: str, text: str = "") -> str:
         command = [self.program, *line.split()]
@@ -60,11 +62,11 @@ class Shop:
     def ask(self, url: str, line: str) -> Json:
         return json.loads(self.run(f"identity {line} --json --url {url} --token {TOKEN}"))
 
-    def score(self, url: str, channels: set[str]) -> Json:
+    def score(self, url: str, channels: set[str], truth: str) -> Json:
         classes = " ".join(f"--class {channel}" for channel in channels)
         deadline = time.monotonic() + WAIT_SECONDS
         while time.monotonic() < deadline:
-            score = self.ask(url, f"score --truth classes.csv --owners owners.csv {classes}")
+            score = self.ask(url, f"score --truth {truth} {classes}")
             if any(one["notFound"] for one in score["messages"]["classes"].values()):
                 sys.exit(f"the node lacks messages: {score['messages']}")
             if not score["messages"]["profilesPending"]:
@@ -72,8 +74,10 @@ class Shop:
             time.sleep(1)
         sys.exit(f"identity has not caught up in {WAIT_SECONDS} s")
 
-    def report(self, url: str, id_: str, title: str, channels: set[str]) -> None:
-        score = self.score(url, channels)
+    def report(
+        self, url: str, id_: str, title: str, channels: set[str], truth: str = PERSONS
+    ) -> None:
+        score = self.score(url, channels, truth)
         algorithm = self.ask(url, "rules")["serving"]["algorithm"]
         details = {
             "recall": score["pairwise"]["recall"],
@@ -92,7 +96,9 @@ def main(program: str, customers: int = 1_000) -> None:
             url = api.removesuffix("/v1")
             shop.send(url, "server-key", channels)
             shop.report(url, "all", "for all messages", channels)
-            shop.report(url, "without-store", "without the devices in stores", channels - {STORE})
+            at_home = channels - {STORE}
+            shop.report(url, "without-store", "without the devices in stores", at_home)
+            shop.report(url, "households", "the same for whole households", at_home, HOUSEHOLDS)
         with node(program, enabled=False, sections=WORKSPACE) as (api, _):
             url = api.removesuffix("/v1")
             shop.send(url, "server-key", channels - PUBLIC_CHANNELS)

@@ -12,7 +12,10 @@ fn score(server: &Server, more: &[&str]) -> Output {
     let file = |name: &str| server.dir().join(name).to_str().unwrap().to_owned();
     let mut command = server.command();
     command.args(["identity", "score", "--truth", &file("truth.csv")]);
-    command.args(["--owners", &file("owners.csv")]).args(more);
+    if server.dir().join("owners.csv").exists() {
+        command.args(["--owners", &file("owners.csv")]);
+    }
+    command.args(more);
     command.env("ACQUAINT_URL", server.url(""));
     command.env("ACQUAINT_TOKEN", TOKEN).output().unwrap()
 }
@@ -70,10 +73,30 @@ async fn profiles_are_scored_against_a_truth_and_orders_agree() {
 }
 
 #[tokio::test]
+async fn the_truth_of_the_generator_is_scored_without_owners() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let (shop, truth) = (server.dir().join("shop.ndjson"), server.dir().join("truth.csv"));
+    let mut generate = server.command();
+    generate.args(["generate", "--customers", "5", "--interactions", "100", "--out"]);
+    let generated = generate.arg(&shop).arg("--truth").arg(truth).output().unwrap();
+    assert!(generated.status.success(), "{generated:?}");
+    let lines = std::fs::read_to_string(shop).unwrap();
+    let messages = Vec::from_iter(lines.lines().map(|line| serde_json::from_str(line).unwrap()));
+    import(&server, &messages, ImportOptions { batch_messages: 25, in_flight: 1 }).await;
+
+    let output = score(&server, &[]);
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(text.starts_with("Scored    100 messages"), "{output:?}");
+    assert!(
+        text.contains("Mixed") && !text.contains("Oracle") && !text.contains("Bound"),
+        "{text}"
+    );
+}
+
+#[tokio::test]
 async fn a_malformed_truth_file_is_reported_with_its_line() {
     let server = Server::start(&ServerOptions::default()).await;
     std::fs::write(server.dir().join("truth.csv"), "messageId,person_id,cls\nm1,,ok\n").unwrap();
-    std::fs::write(server.dir().join("owners.csv"), "ns,value,owners\n").unwrap();
     let output = score(&server, &[]);
     assert_eq!(output.status.code(), Some(1));
     let text = String::from_utf8_lossy(&output.stderr);

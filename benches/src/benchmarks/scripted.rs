@@ -23,14 +23,10 @@ on the machine. These commands repeat the first row:
 
 ```sh
 acquaint generate --customers 1000 --out shop.ndjson --truth truth.csv
-sed '1s/customer/person_id/' truth.csv > persons.csv
-echo ns,value,owners > owners.csv
 acquaint serve --data-dir accuracy-data & sleep 5
 acquaint import shop.ndjson
-acquaint identity score --truth persons.csv --owners owners.csv
+acquaint identity score --truth truth.csv
 ```
-
-The generator does not name the owners of identifiers, so ignore the lines `Oracle` and `Bound`.
 
 - *Precision* is the share of the pairs of messages in one profile that are from one person.
 - *Recall* is the share of the pairs of messages from one person that are in one profile. It cannot
@@ -38,7 +34,10 @@ The generator does not name the owners of identifiers, so ignore the lines `Orac
 - A person is *mixed* if any of their messages is in a profile with a message of someone else. One
   anonymous search at a kiosk is enough, so the second row scores the same profiles without the
   messages from kiosks and staff tablets.
-- In the third row, the site and the app send with a public key, and prove no login.",
+- The members of a household share tablets, mailboxes and phone numbers, and a message with only
+  these does not say whose it is. The third row counts a household as one person, so that it shows
+  the mixing of strangers.
+- In the last row, the site and the app send with a public key, and prove no login.",
 );
 pub(super) const DUPLICATES: Benchmark = script(
     ["duplicates", "Duplicates"],

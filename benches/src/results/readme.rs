@@ -83,11 +83,13 @@ fn accuracy(run: &Run) -> Option<String> {
         "On a generated shop with kiosks and shared tablets, identity resolution has a pairwise precision of\n\
          {} and a recall of {}. The recall is {} if the site and the app prove no logins. Of all\n\
          persons, {} % have a message in a profile with someone else's, or {} % without the devices in\n\
-         stores. [Six commands](docs/benchmarks.md#accuracy-of-identity) repeat the score.\n",
+         stores. Without those devices, {} % of the households share a profile with another household.\n\
+         [Four commands](docs/benchmarks.md#accuracy-of-identity) repeat the score.\n",
         number(run.row("accuracy/all")?.node().median()?),
         detail("accuracy/all", "recall")?,
         detail("accuracy/public", "recall")?,
         mixed("accuracy/all")?,
         mixed("accuracy/without-store")?,
+        mixed("accuracy/households")?,
     ))
 }

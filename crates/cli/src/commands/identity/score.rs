@@ -22,14 +22,14 @@ use crate::terminal;
 /// The arguments of `score`.
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
-    /// CSV file with the person behind each message: columns messageId, person_id and optionally
-    /// cls
+    /// CSV file with the person behind each message: columns messageId, person_id (or customer)
+    /// and optionally cls
     #[arg(long, value_name = "FILE")]
     truth: PathBuf,
     /// CSV file with the owners of each identifier: columns ns, value and owners, several of them
-    /// separated by ;
+    /// separated by ;. It adds the oracle and the bound
     #[arg(long, value_name = "FILE")]
-    owners: PathBuf,
+    owners: Option<PathBuf>,
     /// Class of the messages to score; repeatable, `ok` by default
     #[arg(long = "class", value_name = "CLASS")]
     classes: Vec<String>,
@@ -62,8 +62,13 @@ pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let (name, input) = open(&arguments.truth)?;
     let truth = Truth::read(&name, input.reader, &arguments.classes)?;
     let owners_region = arguments.owners_region.unwrap_or(arguments.region);
-    let (name, input) = open(&arguments.owners)?;
-    let owners = Owners::read(&name, input.reader, &owners_region)?;
+    let owners = match &arguments.owners {
+        Some(path) => {
+            let (name, input) = open(path)?;
+            Owners::read(&name, input.reader, &owners_region)?
+        }
+        None => Owners::default(),
+    };
     let mut tally = Tally::new(&truth, &owners, arguments.region)?;
     match &arguments.export {
         Some(path) => {
@@ -77,6 +82,9 @@ pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         }
     }
     let mut report = ScoreReport::new(tally, arguments.mixed);
+    if arguments.owners.is_none() {
+        report = report.without_owners();
+    }
     if arguments.orders > 0 {
         let live = live_evidence(&arguments.connection.client()?).await?;
         let compute = || test_orders(&live, arguments.orders, arguments.seed);

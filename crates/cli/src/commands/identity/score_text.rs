@@ -1,6 +1,8 @@
 //! The report of `acquaint identity score` as text.
 
-use acquaint_evaluation::{MessagesReport, MixedProfile, OrdersReport, ScoreReport};
+use acquaint_evaluation::{
+    BoundReport, MessagesReport, MixedProfile, OracleReport, OrdersReport, ScoreReport,
+};
 
 use crate::terminal::{counted, grouped, padded, printable};
 
@@ -8,30 +10,16 @@ const LABEL_WIDTH: usize = 10;
 
 /// One labelled row for each score.
 pub(super) fn score_text(report: &ScoreReport) -> String {
-    let (pairs, b_cubed, oracle) = (&report.pairwise, &report.b_cubed, &report.oracle);
+    let (pairs, b_cubed) = (&report.pairwise, &report.b_cubed);
     let (persons, largest) = (&report.persons, &report.largest_profile);
     let scores = |precision, recall, f1| {
         format!("precision {precision:.4} · recall {recall:.4} · F1 {f1:.4}")
     };
-    let oracle = format!(
-        "{:.2} % of the recall of perfect knowledge (recall {:.4}, precision {:.4})",
-        100.0 * oracle.recall_share,
-        oracle.recall,
-        oracle.precision
-    );
     let mixed = format!(
         "{:.2} % of persons share a profile with another person ({} of {})",
         100.0 * persons.mixed_share,
         grouped(persons.mixed),
         grouped(persons.persons)
-    );
-    let bound = &report.bound;
-    let bound = format!(
-        "precision {:.4} · recall {:.4} · {:.2} % of persons mixed ({}), at best",
-        bound.precision,
-        bound.recall,
-        100.0 * bound.mixed_share,
-        grouped(bound.mixed)
     );
     let largest = format!(
         "at most {} and {} in one profile",
@@ -45,16 +33,34 @@ pub(super) fn score_text(report: &ScoreReport) -> String {
         ("Scored", scored(&report.messages)),
         ("Pairwise", scores(pairs.precision, pairs.recall, pairs.f1)),
         ("B-cubed", scores(b_cubed.precision, b_cubed.recall, b_cubed.f1)),
-        ("Oracle", oracle),
-        ("Mixed", mixed),
-        ("Bound", bound),
-        ("Largest", largest),
-        ("Profiles", spread),
     ];
+    rows.extend(report.oracle.iter().map(|oracle| ("Oracle", oracle_text(oracle))));
+    rows.push(("Mixed", mixed));
+    rows.extend(report.bound.iter().map(|bound| ("Bound", bound_text(bound))));
+    rows.extend([("Largest", largest), ("Profiles", spread)]);
     rows.extend(report.orders.iter().map(|orders| ("Orders", orders_text(orders))));
     rows.extend(left_out(&report.messages).into_iter().map(|text| ("Left out", text)));
     rows.extend(report.mixed_profiles.iter().map(|profile| ("", mixed_profile(profile))));
     rows.iter().map(|(label, text)| format!("{}{text}\n", padded(label, LABEL_WIDTH))).collect()
+}
+
+fn oracle_text(oracle: &OracleReport) -> String {
+    format!(
+        "{:.2} % of the recall of perfect knowledge (recall {:.4}, precision {:.4})",
+        100.0 * oracle.recall_share,
+        oracle.recall,
+        oracle.precision
+    )
+}
+
+fn bound_text(bound: &BoundReport) -> String {
+    format!(
+        "precision {:.4} · recall {:.4} · {:.2} % of persons mixed ({}), at best",
+        bound.precision,
+        bound.recall,
+        100.0 * bound.mixed_share,
+        grouped(bound.mixed)
+    )
 }
 
 fn scored(messages: &MessagesReport) -> String {
@@ -139,8 +145,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use acquaint_evaluation::{
-        BCubedReport, BoundReport, ClassCount, LargestReport, OracleReport, PairwiseReport,
-        PersonsReport, SpreadReport,
+        BCubedReport, ClassCount, LargestReport, PairwiseReport, PersonsReport, SpreadReport,
     };
     use expect_test::expect;
 
@@ -170,20 +175,20 @@ mod tests {
                 pairs_real: 1,
             },
             b_cubed: BCubedReport { precision: 0.98, recall: 0.6, f1: 0.7443 },
-            oracle: OracleReport {
+            oracle: Some(OracleReport {
                 recall_share: 0.975,
                 recall: 0.51,
                 precision: 1.0,
                 identifiers: 9,
-            },
-            bound: BoundReport {
+            }),
+            bound: Some(BoundReport {
                 precision: 0.995,
                 recall: 0.51,
                 mixed: 1,
                 mixed_share: 0.01,
                 pairs_right: 1,
                 pairs_claimed: 1,
-            },
+            }),
             persons: PersonsReport { persons: 100, mixed: 2, mixed_share: 0.02 },
             largest_profile: LargestReport { persons: 2, messages: 1_234 },
             profiles_per_person: SpreadReport { mean: 1.25, median: 1, p99: 4 },

@@ -80,7 +80,7 @@ mod tests {
             let line = json!({ "interaction": { "messageId": id, "identifiers": identifiers } });
             tally.line(line.to_string().as_bytes()).unwrap();
         }
-        let bound = ScoreReport::new(tally, 0).bound;
+        let bound = ScoreReport::new(tally, 0).bound.unwrap();
         (bound.pairs_right, bound.pairs_claimed, bound.mixed)
     }
 

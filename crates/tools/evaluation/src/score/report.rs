@@ -19,10 +19,12 @@ pub struct ScoreReport {
     pub pairwise: PairwiseReport,
     /// Scores over messages.
     pub b_cubed: BCubedReport,
-    /// Comparison with perfect knowledge of the owners.
-    pub oracle: OracleReport,
-    /// The best scores that the stream allows.
-    pub bound: BoundReport,
+    /// Comparison with perfect knowledge of the owners, if they are given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub oracle: Option<OracleReport>,
+    /// The best scores that the stream allows, if the owners are given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bound: Option<BoundReport>,
     /// Persons in a profile with another person.
     pub persons: PersonsReport,
     /// The largest profile.
@@ -186,6 +188,12 @@ impl ScoreReport {
         Self { mixed_profiles, ..Self::of(&live, &oracle, &bound, messages, owners.owned()) }
     }
 
+    /// Leaves out the scores that need the owners of the identifiers.
+    #[must_use]
+    pub fn without_owners(self) -> Self {
+        Self { oracle: None, bound: None, ..self }
+    }
+
     /// The scores without the lists of examples.
     fn of(
         live: &PartitionScores,
@@ -209,20 +217,20 @@ impl ScoreReport {
                 recall: live.b_cubed_recall,
                 f1: live.b_cubed_f1(),
             },
-            oracle: OracleReport {
+            oracle: Some(OracleReport {
                 recall_share: live.recall_share_of(oracle),
                 recall: oracle.recall(),
                 precision: oracle.precision(),
                 identifiers,
-            },
-            bound: BoundReport {
+            }),
+            bound: Some(BoundReport {
                 precision: bound.precision(),
                 recall: bound.recall(),
                 mixed: bound.persons_mixed,
                 mixed_share: bound.mixed_share(),
                 pairs_right: bound.pairs_right,
                 pairs_claimed: bound.pairs_claimed,
-            },
+            }),
             persons: PersonsReport {
                 persons: live.persons,
                 mixed: live.persons_mixed,

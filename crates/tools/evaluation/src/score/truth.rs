@@ -28,7 +28,7 @@ pub(super) struct TrueMessage {
 }
 
 impl Truth {
-    /// Reads `messageId`, `person_id` and, if it is there, `cls`.
+    /// Reads `messageId`, `person_id` or `customer`, and `cls` if it is there.
     /// Without classes, those of class `ok` are scored.
     ///
     /// # Errors
@@ -43,7 +43,9 @@ impl Truth {
 
     fn of(mut table: Table, classes: &[String]) -> Result<Self, EvaluationError> {
         let message_column = table.column("messageId")?;
-        let person_column = table.column("person_id")?;
+        // `acquaint generate` calls the person `customer`.
+        let person_column =
+            table.column("person_id").or_else(|missing| table.find("customer").ok_or(missing))?;
         let class_column = table.find("cls");
         let mut truth = Self::default();
         while let Some(row) = table.row()? {
