@@ -135,9 +135,8 @@ impl<'a> Choice<'a> {
 
     fn add_with_needs(&mut self, index: usize, tokens_max: usize, may_cut: bool) {
         let (mut together, mut last) = (vec![index], &self.facts[index]);
-        while let Some((time, text)) = &last.needs {
-            let is_needed = |other: &Fact| other.time == *time && other.text == *text;
-            let needed = self.facts.iter().position(is_needed);
+        while let Some(key) = &last.needs {
+            let needed = self.facts.iter().position(|other| other.has_key(key));
             let Some(needed) = needed.filter(|needed| !together.contains(needed)) else { break };
             together.push(needed);
             last = &self.facts[needed];

@@ -101,9 +101,14 @@ proptest! {
         let mut facts = Vec::new();
         for (number, (asked, answered, weight)) in lengths.into_iter().enumerate() {
             let text = |side: &str, words: usize| format!("{side} {number}:{}", " word".repeat(words));
-            let reply = Fact::new(Section::Contacts, text("reply", answered)).weighing(1);
+            let mut reply = Fact::new(Section::Contacts, text("reply", answered)).weighing(1);
             let question = Fact::new(Section::Contacts, text("question", asked)).weighing(weight);
-            facts.extend([Fact { needs: Some(reply.key()), ..question }, reply]);
+            let question = Fact { needs: Some(reply.key()), ..question };
+            // A search changes the text of a fact that others need already.
+            if number % 2 == 0 {
+                reply.reword(text("found reply", answered), None);
+            }
+            facts.extend([question, reply]);
         }
         let calendar = calendar();
         let card = choose(facts.clone(), &BTreeSet::new(), &room(budget, &facts, &calendar));

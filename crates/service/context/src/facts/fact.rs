@@ -15,6 +15,8 @@ pub(crate) struct Fact {
     pub(crate) section: Section,
     /// The fact, in one line of clean text.
     pub(crate) text: String,
+    /// Its first text, if a search has changed that. Other facts still need it by this one.
+    pub(crate) former: Option<String>,
     /// The same without details, if it has any.
     pub(crate) brief: Option<String>,
     /// The time of the fact, RFC 3339.
@@ -83,6 +85,7 @@ impl Fact {
         Self {
             section,
             text: text.into(),
+            former: None,
             brief: None,
             time: None,
             source: None,
@@ -109,7 +112,22 @@ impl Fact {
     }
 
     pub(crate) fn key(&self) -> Key {
-        (self.time.clone(), self.text.clone())
+        (self.time.clone(), self.first_text().to_owned())
+    }
+
+    pub(crate) fn has_key(&self, (time, text): &Key) -> bool {
+        self.time == *time && self.first_text() == text
+    }
+
+    fn first_text(&self) -> &str {
+        self.former.as_ref().unwrap_or(&self.text)
+    }
+
+    /// Replaces both texts, and keeps the key.
+    pub(crate) fn reword(&mut self, text: String, brief: Option<String>) {
+        let before = std::mem::replace(&mut self.text, text);
+        self.former.get_or_insert(before);
+        self.brief = brief;
     }
 
     /// The text with which it enters a card.

@@ -269,7 +269,7 @@ impl<'a> Results<'a> {
             let details = details.map(|(name, value)| format!("{} {value}", words_of(name)));
             if fact.found.is_none() {
                 let named = order_fact(order, &Vec::from_iter(details), self.calendar);
-                (fact.text, fact.brief) = (named.text, named.brief);
+                fact.reword(named.text, named.brief);
             }
             return true;
         }
@@ -289,7 +289,7 @@ impl<'a> Results<'a> {
             return true;
         }
         // The passage has what the details would repeat.
-        fact.text = fact.brief.take().unwrap_or_else(|| fact.text.clone());
+        fact.reword(fact.essentials().to_owned(), None);
         let rest = PassageBody {
             text: passage.text.as_ref().map(|_| beyond(&shown, words)),
             ..passage.clone()
