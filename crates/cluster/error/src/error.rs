@@ -109,6 +109,13 @@ impl Error {
         Self::Refused { code, message: message.into() }
     }
 
+    /// The refusal of a `page` that names no place in its list.
+    pub fn unknown_page() -> Self {
+        let message =
+            "invalid `page`: expected the `next` of the previous page of the same request";
+        Self::refused(ErrorCode::InvalidToken, message)
+    }
+
     /// A refusal because of the state of the cluster.
     pub fn conflict(message: impl Into<String>) -> Self {
         Self::refused(ErrorCode::ClusterConflict, message)

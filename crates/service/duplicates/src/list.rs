@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::{Action, Caller, Disclosure, Scope, Workspace};
-use acquaint_api::ErrorCode;
 use acquaint_api::limits::REVIEW_PAGE_DEFAULT;
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use acquaint_error::Error;
@@ -113,6 +112,5 @@ fn parse(token: &str) -> Result<Place, Error> {
             [a.parse().ok()?, b.parse().ok()?],
         ))
     };
-    let message = "invalid `page`: expected the `next` of the previous page";
-    place().ok_or_else(|| Error::refused(ErrorCode::InvalidToken, message))
+    place().ok_or_else(Error::unknown_page)
 }

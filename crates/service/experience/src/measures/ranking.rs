@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
-use acquaint_api::ErrorCode;
 use acquaint_api::experience::{MeasureQuery, RankedCustomerBody, RankingBody};
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
 use acquaint_cx::{By, Data, Selection, Share};
@@ -72,8 +71,7 @@ impl Rank {
             let ProfileId(id) = id.parse().ok()?;
             Some(Self { key: key.parse().ok()?, id: IdentifierId(id.0) })
         });
-        let message = "`page`: expected the `next` of the previous page";
-        rank.ok_or_else(|| Error::refused(ErrorCode::InvalidToken, message))
+        rank.ok_or_else(Error::unknown_page)
     }
 }
 

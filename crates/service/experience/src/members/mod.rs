@@ -310,9 +310,7 @@ pub(crate) fn page_of(
     page: Option<&str>,
     limit: Option<usize>,
 ) -> Result<(Option<IdentifierId>, usize), Error> {
-    let after = page.map(str::parse::<ProfileId>).transpose().map_err(|_| {
-        Error::refused(ErrorCode::InvalidToken, "`page`: expected the `next` of the previous page")
-    })?;
+    let after = page.map(str::parse::<ProfileId>).transpose().map_err(|_| Error::unknown_page())?;
     Ok((
         after.map(|id| IdentifierId(id.0.0)),
         page_size(limit, MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX)?,

@@ -9,9 +9,9 @@ mod opt_outs;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
+use acquaint_api::PageToken;
 use acquaint_api::experience::{QueueName, QueueSizeBody, QueuesBody, QueuesQuery};
 use acquaint_api::limits::{QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX};
-use acquaint_api::{ErrorCode, PageToken};
 use acquaint_cx::Data;
 use acquaint_error::Error;
 use acquaint_experience_rows::queues::{Place, Queue, QueueSizes};
@@ -122,9 +122,6 @@ fn place_of(page: &str, queue: Option<Queue>) -> Result<Place, Error> {
         Ok(token) if token.query == PageToken::digest(queue.map(Queue::as_str)) => {
             Ok(Place { since: Timestamp(token.time), id: IdentifierId(token.row) })
         }
-        _ => {
-            let message = "`page`: expected the `next` of the previous page of this queue";
-            Err(Error::refused(ErrorCode::InvalidToken, message))
-        }
+        _ => Err(Error::unknown_page()),
     }
 }

@@ -153,11 +153,8 @@ impl Lifecycle {
             self.local.barrier().await?;
             let mut end = None;
             if let Some(id) = &query.page {
-                let unknown = || {
-                    Error::refused(ErrorCode::InvalidToken, "`page` is not the `next` of a page")
-                };
                 end = Some((
-                    self.stored(workspace, id).await?.ok_or_else(unknown)?.time,
+                    self.stored(workspace, id).await?.ok_or_else(Error::unknown_page)?.time,
                     NameHash::of(id),
                 ));
             }

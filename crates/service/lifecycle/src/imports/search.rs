@@ -6,8 +6,8 @@ use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
 
 use acquaint_access::Action;
+use acquaint_api::PageToken;
 use acquaint_api::imports::{ImportPage, ImportRun};
-use acquaint_api::{ErrorCode, PageToken};
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
@@ -50,8 +50,7 @@ impl Search {
         let start = Self { query, slot: Slot::new(0), after: None, reached: None, found: 0, began };
         let Some(page) = page else { return Ok(start) };
         let Some(page) = page.parse::<ImportPage>().ok().filter(|page| page.query == query) else {
-            let message = "invalid `page`: expected the `next` of the same request";
-            return Err(Error::refused(ErrorCode::InvalidToken, message));
+            return Err(Error::unknown_page());
         };
         let anchor = IdentifierId(page.anchor);
         let (slot, time, row) = (Slot::of(&anchor), Timestamp(page.time), InteractionId(page.row));

@@ -242,8 +242,7 @@ fn step(request: &BulkMergeStep) -> Result<(Run, MergeStep<'_>), Error> {
         let (run, start) = token.split_once('-')?;
         Some((Run::parse(run)?, Some(start.parse::<ProfileId>().ok()?)))
     };
-    let message = "invalid `page`: expected the `next` of the previous step";
     let parsed = request.page.as_deref().map_or(Some((Run(now()), None)), parse);
-    let (run, start) = parsed.ok_or_else(|| Error::refused(ErrorCode::InvalidToken, message))?;
+    let (run, start) = parsed.ok_or_else(Error::unknown_page)?;
     Ok((run, MergeStep { above: request.above, accept: &request.accept, start }))
 }

@@ -44,13 +44,8 @@ impl List {
     fn start(self, token: Option<&str>) -> Result<Vec<u8>, Error> {
         let Some(token) = token else { return Ok(Vec::new()) };
         let bytes = HEXLOWER.decode(token.as_bytes()).unwrap_or_default();
-        bytes.strip_prefix(&[self as u8]).map(<[u8]>::to_vec).ok_or_else(unknown_token)
+        bytes.strip_prefix(&[self as u8]).map(<[u8]>::to_vec).ok_or_else(Error::unknown_page)
     }
-}
-
-fn unknown_token() -> Error {
-    let message = "the page token names no place in this list: repeat the request without `page`";
-    Error::refused(ErrorCode::InvalidToken, message)
 }
 
 /// A page that is being filled.
@@ -129,7 +124,7 @@ pub(super) fn list(
     let mut start = List::Accounts.start(query.page.as_deref())?;
     if is_restricted && !start.is_empty() {
         let row: Option<AccountRow> = rows.get(Table::Accounts, &start)?;
-        start = row.ok_or_else(unknown_token)?.id.into_bytes();
+        start = row.ok_or_else(Error::unknown_page)?.id.into_bytes();
     }
     let mut rest = None;
     for id in first_ids(context, rows, &filter, &start)? {

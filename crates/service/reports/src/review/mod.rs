@@ -15,7 +15,6 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope};
-use acquaint_api::ErrorCode;
 use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
 use acquaint_api::review::{FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody};
 use acquaint_error::Error;
@@ -94,8 +93,7 @@ fn size(limit: Option<usize>) -> Result<usize, Error> {
 }
 
 fn parse<T: FromStr>(token: &str) -> Result<T, Error> {
-    let message = "invalid `page`: expected the `next` of the previous page";
-    token.parse().map_err(|_| Error::refused(ErrorCode::InvalidToken, message))
+    token.parse().map_err(|_| Error::unknown_page())
 }
 
 fn parse_pair<A: FromStr, B: FromStr>(token: &str) -> Result<(A, B), Error> {
