@@ -25,6 +25,10 @@ const IN_INTERACTIONS: [Section; 8] = [
     Section::Sentiment,
 ];
 
+/// The sections whose data the context of an interaction can contain, beside the identifiers.
+pub(super) const IN_CONTEXT: [Section; 3] =
+    [Section::Traits, Section::Preferences, Section::Consents];
+
 /// The visible entries of a section without restrictions.
 static ALL: Names = Names::All;
 
@@ -198,8 +202,7 @@ impl<'a> Disclosed<'a> {
     /// Whether the context of interactions is visible. It can have every identifier, trait and
     /// consent, and the IP address.
     pub fn shows_context(&self) -> bool {
-        let parts = [Section::Traits, Section::Preferences, Section::Consents];
-        self.redactor.is_none() && parts.into_iter().all(|section| self.shows_all(section))
+        self.redactor.is_none() && IN_CONTEXT.into_iter().all(|section| self.shows_all(section))
     }
 
     /// Whether links between the identifiers of the customer are visible.

@@ -5,6 +5,7 @@ use acquaint_cx::Data;
 use acquaint_profile::Kind;
 use acquaint_profile::reading::plain_name;
 
+use super::disclosed::IN_CONTEXT;
 use super::purpose::Purpose;
 use super::{Disclosure, Names};
 use crate::Error;
@@ -45,13 +46,7 @@ impl Purpose {
             Data::Consent(name) => self.shows_entry(Section::Consents, name),
             Data::Identifier(name) => self.shows_entry(Section::Identifiers, name),
             Data::Texts => all(&[Section::Identifiers]),
-            // As in `Disclosed::shows_context`.
-            Data::Context => all(&[
-                Section::Identifiers,
-                Section::Traits,
-                Section::Preferences,
-                Section::Consents,
-            ]),
+            Data::Context => all(&[Section::Identifiers]) && all(&IN_CONTEXT),
             Data::Groups => all(&[Section::Groups]),
             Data::Orders => all(&[Section::Orders]),
             Data::Surveys => all(&[Section::Surveys]),

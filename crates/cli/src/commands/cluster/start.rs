@@ -68,13 +68,12 @@ pub(super) async fn until_caught_up(client: &Client) -> anyhow::Result<ClusterBo
 
 /// Waits until the node belongs to a cluster and is ready.
 pub(super) async fn until_ready(client: &Client) -> anyhow::Result<ClusterBody> {
-    let started = Instant::now();
+    let mut wait = Wait::new(client);
     loop {
-        let seen = client.cluster().await;
-        match seen {
+        match client.cluster().await {
             Ok(body) if body.formed && body.ready => return Ok(body),
             Err(error) if !error.is_retryable() => return Err(error.into()),
-            _ if started.elapsed() < READY_WITHIN => tokio::time::sleep(POLL).await,
+            _ if wait.pause("become ready", READY_WITHIN).await => {}
             Ok(body) => bail!(
                 "the node at {} was not ready after {} s: {}; its log has details",
                 client.address(),

@@ -27,6 +27,11 @@ impl MessageId {
         self.0.starts_with(prefix)
     }
 
+    /// Whether the message was stated about the customer, and not tracked.
+    pub fn is_of_statement(&self) -> bool {
+        self.is(Self::STATEMENT) || self.is(Self::FIRST_STATEMENT)
+    }
+
     /// Derives the id of a message without one, by hashing the bytes that identify it.
     pub fn derived(bytes: &[u8]) -> Self {
         Self::derived_as("derived-", bytes)

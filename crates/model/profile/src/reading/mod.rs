@@ -31,7 +31,7 @@ pub use role::{
 };
 pub use side::{SIDES, Side};
 
-use crate::{Inference, Interaction, MessageId, Trust, Value};
+use crate::{Inference, Interaction, Trust, Value};
 
 /// A version of the rules by which interactions are read.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -161,8 +161,7 @@ impl<'a> Reading<'a> {
 
     /// Whether it was stated about the customer, and not tracked.
     pub fn is_statement(&self) -> bool {
-        let id = &self.interaction.message_id;
-        id.is(MessageId::STATEMENT) || id.is(MessageId::FIRST_STATEMENT)
+        self.interaction.message_id.is_of_statement()
     }
 }
 

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_profile::Timestamp;
 use acquaint_profile::reading::Reading;
-use acquaint_profile::{MessageId, Timestamp};
 
 use super::marks::is_move;
 use super::{Kind, things};
@@ -30,10 +30,7 @@ impl Holdings {
     /// Adds the things in one of the customer's own reports.
     pub fn add(&mut self, report: &Report) {
         // A visitor can dictate a statement to an agent, and so name the ticket of another.
-        let is_statement = [MessageId::STATEMENT, MessageId::FIRST_STATEMENT]
-            .iter()
-            .any(|start| report.message_id.is(start));
-        if report.sender.public || report.is_by_id || is_statement {
+        if report.sender.public || report.is_by_id || report.message_id.is_of_statement() {
             return;
         }
         for (kind, id) in things(report).into_iter().filter_map(|(kind, id)| Some((kind, id?))) {

@@ -44,24 +44,26 @@ impl Planner<'_> {
 
     /// Whether two rows have the same id, and differ in another column.
     pub(in crate::proposal) fn names_different_rows(&self, ids: &Column) -> bool {
-        let mut first_lines = HashMap::new();
-        ids.cells.iter().any(|(line, id)| {
-            let first = *first_lines.entry(id).or_insert(*line);
-            first != *line && self.sample.columns.iter().any(|one| one.differs(first, *line))
-        })
+        let columns = &self.sample.columns;
+        repeated_lines(ids).any(|(first, line)| columns.iter().any(|one| one.differs(first, line)))
     }
 
     /// Whether values repeat, and four in five repetitions have the same customer and time.
     fn joins_rows(&self, ids: &Column) -> bool {
         let shared = self.columns_with(|one| is_identifier(one) || path(one) == "timestamp");
-        let (mut first_lines, mut repeats, mut conflicts) = (HashMap::new(), 0, 0);
-        for (line, id) in &ids.cells {
-            let first = *first_lines.entry(id).or_insert(*line);
-            if first != *line {
-                repeats += 1;
-                conflicts += usize::from(shared.iter().any(|one| one.differs(first, *line)));
-            }
+        let (mut repeats, mut conflicts) = (0, 0);
+        for (first, line) in repeated_lines(ids) {
+            repeats += 1;
+            conflicts += usize::from(shared.iter().any(|one| one.differs(first, line)));
         }
         repeats > 0 && 5 * conflicts <= repeats
     }
+}
+
+/// For each repetition of a value, the line of its first occurrence and its own.
+fn repeated_lines(ids: &Column) -> impl Iterator<Item = (u64, u64)> {
+    let mut first_lines = HashMap::new();
+    let with_first =
+        ids.cells.iter().map(move |(line, id)| (*first_lines.entry(id).or_insert(*line), *line));
+    with_first.filter(|(first, line)| first != line)
 }
