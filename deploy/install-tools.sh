@@ -106,7 +106,6 @@ deploy)
     have strace || want strace
     have ip || want iproute2
     have pgrep || want procps
-    [ -d /usr/share/zoneinfo ] || want tzdata
     ;;
 image)
     /usr/bin/python3 -c 'import yaml' 2>/dev/null || want python3-yaml

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Writes the whole file system of the image: the program, a shell with a few tools, their libraries,
-# public authorities and time zones. It needs root on Debian or a derivative.
+# and public authorities. It needs root on Debian or a derivative.
 #
 #   sh deploy/container/assemble.sh PROGRAM DIRECTORY
 set -eu
@@ -42,13 +42,12 @@ done
 copy /etc/os-release
 copy /etc/debian_version
 copy /etc/ssl/certs/ca-certificates.crt
-cp -R /usr/share/zoneinfo /usr/share/common-licenses "$root/usr/share/"
-rm -rf "$root/usr/share/zoneinfo/right" "$root/usr/share/zoneinfo/posix"
+cp -R /usr/share/common-licenses "$root/usr/share/"
 
 # The licence of each package, and its version for vulnerability scanners.
 # shellcheck disable=SC2086
 packages="$(dpkg-query --search $copied 2>/dev/null | sed '/diversion/d; s/: .*//' | sort -u)"
-for package in $packages ca-certificates tzdata; do
+for package in $packages ca-certificates; do
     name="${package%:*}"
     dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$name"
     [ ! -f "/usr/share/doc/$name/copyright" ] || copy "/usr/share/doc/$name/copyright"

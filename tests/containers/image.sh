@@ -14,7 +14,7 @@ cd "$(dirname "$0")"
 if [ ! -f "$base" ]; then
     echo "containers: creating the base image"
     mkdir -p "${base%/*}"
-    debootstrap --variant=buildd --include=ca-certificates,pkg-config,tzdata bookworm "$work/base" \
+    debootstrap --variant=buildd --include=ca-certificates,pkg-config bookworm "$work/base" \
         >"$work/base.log" || { tail "$work/base.log" >&2; exit 1; }
     tar --create --one-file-system --exclude='*.deb' --file "$base.new" --directory "$work/base" .
     mv "$base.new" "$base"
