@@ -36,7 +36,7 @@ esac
 # Prints every half minute how many of the 385 files are compiled: cargo prints nothing until the
 # end. The loop ends with this script, also after Ctrl-C.
 progress() {
-    while sleep "${PROGRESS_SECONDS:-30}" >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
+    while sleep 30 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
         compiled="$(find "$building" -name '*.o' 2>/dev/null | wc -l)"
         minutes=$((($(date +%s) - begun) / 60))
         echo "rocksdb: $((compiled)) of about 385 files compiled after $minutes min"

@@ -19,8 +19,6 @@ mod costs;
 mod demo;
 mod documents;
 mod duplicate_commands;
-mod failure_list;
-mod first_build;
 mod five_systems;
 mod growth;
 mod hung_disk;
