@@ -1,9 +1,11 @@
 """Commands tell the faults of a connection apart, and wait only for a node that may be starting."""
 
 import json
+import ssl
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from socketserver import BaseRequestHandler, TCPServer
 
 from shell import Shell, free_ports
 
@@ -38,6 +40,24 @@ class Connections(Shell):
                     printed = self.sh(f"acquaint {command} --url {flags}", 1)
                     self.assertIn(expected, printed)
                     self.assertNotRegex(printed, "running|waiting")
+
+    def test_a_refusal_without_its_alert_names_the_client_certificate(self) -> None:
+        self.sh("acquaint cert create-ca; acquaint cert create-node n 127.0.0.1")
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.work / "certs/n.crt", self.work / "certs/n.key")
+
+        class Node(BaseRequestHandler):
+            def handle(self) -> None:
+                tls.wrap_socket(self.request, server_side=True).close()
+
+        node = self.enterContext(TCPServer(("127.0.0.1", 0), Node))
+        threading.Thread(target=node.serve_forever).start()
+        self.addCleanup(node.shutdown)
+        url = f"https://127.0.0.1:{node.server_address[1]}"
+        for command in ("lookup user_id:u", "status"):
+            printed = self.sh(f"acquaint {command} --url {url} {CA}", 1)
+            self.assertIn("the connection ended without a response", printed)
+            self.assertIn("set ACQUAINT_CLIENT_CERTIFICATE_FILE", printed)
 
     def test_a_stopped_node_is_reported_after_the_stated_time(self) -> None:
         url = f"http://127.0.0.1:{free_ports(1)[0]}"

@@ -22,6 +22,8 @@ pub(crate) enum Fault {
     WrongName,
     OutOfDate,
     NeedsClientCertificate,
+    /// The end of a connection after its TLS handshake, without a reason.
+    ClosedAfterHandshake,
     Other,
 }
 
@@ -57,7 +59,14 @@ impl Fault {
                 return *fault;
             }
         }
-        if error.is_timeout() { Self::TimedOut } else { Self::Other }
+        if error.is_timeout() {
+            return Self::TimedOut;
+        }
+        // In TLS 1.3 a node refuses a client's certificate after the handshake. If its alert
+        // arrives before the request is written, the HTTP library drops it.
+        let has_tls = error.url().is_some_and(|url| url.scheme() == "https");
+        let is_after_handshake = has_tls && error.is_request() && !error.is_connect();
+        if is_after_handshake { Self::ClosedAfterHandshake } else { Self::Other }
     }
 
     pub(crate) fn advice(self) -> String {
@@ -90,6 +99,12 @@ impl Fault {
             Self::NeedsClientCertificate => {
                 "the node requires a client certificate of its authority: set \
                  ACQUAINT_CLIENT_CERTIFICATE_FILE and ACQUAINT_CLIENT_KEY_FILE"
+                    .into()
+            }
+            Self::ClosedAfterHandshake => {
+                "the connection ended without a response: look in the node's log, or, if it \
+                 requires a client certificate, set ACQUAINT_CLIENT_CERTIFICATE_FILE and \
+                 ACQUAINT_CLIENT_KEY_FILE"
                     .into()
             }
             Self::Other => {
