@@ -5,10 +5,12 @@
 //! - A peer that is not installed is no failure. It leaves its figures empty, with the reason.
 
 use std::cell::RefCell;
+use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use acquaint_testing::binary;
+use futures::FutureExt;
 
 use crate::benchmarks::ALL;
 use crate::harness::benchmark::{Bench, Results, Task};
@@ -127,7 +129,9 @@ async fn measure_all(request: &Request, dir: &Path, run: &mut Run) -> Result<(),
         let (begun, name) = (Instant::now(), selected.benchmark.name);
         eprintln!("{name}, after {:.1} minutes", run.conditions.minutes);
         eprintln!("{}", selected.benchmark.note);
-        let outcome = measure_one(request, selected, dir, &mut stage).await;
+        // The helpers of the tests, which start the nodes, report a failure by a panic.
+        let measuring = AssertUnwindSafe(measure_one(request, selected, dir, &mut stage));
+        let outcome = measuring.catch_unwind().await.unwrap_or_else(|_| Err("it panicked".into()));
         run.conditions.minutes += begun.elapsed().as_secs_f64() / 60.0;
         match outcome {
             Ok(results) => {

@@ -6,7 +6,7 @@
 use std::fs;
 use std::process::Command;
 
-use acquaint_testing::write_script;
+use acquaint_testing::{binary, write_script};
 
 /// Runs the benchmarks with a peer whose program exits at once. Checks that they fail and write no
 /// file, and returns their error output.
@@ -53,4 +53,21 @@ fn an_impossible_folder_is_reported_before_the_run() {
 fn earlier_results_are_read_before_the_run_can_replace_them() {
     let errors = fail(&["full", "--before", "results.json"], "redis-server");
     assert!(errors.starts_with("bench: cannot read results.json"), "{errors}");
+}
+
+#[test]
+fn the_run_continues_after_a_panic() {
+    let folder = tempfile::tempdir().unwrap();
+    let program = folder.path().join("acquaint");
+    let start = format!("[ \"$1\" = serve ] && exit 1\nexec {:?} \"$@\"", binary());
+    write_script(&program, &format!("#!/bin/sh\n{start}\n"));
+    let mut bench = Command::new(env!("CARGO_BIN_EXE_bench"));
+    let output = bench
+        .args(["operations/idle", "sizes"])
+        .env("ACQUAINT_TEST_BIN", program)
+        .output()
+        .unwrap();
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(errors.contains("operations: it panicked"), "{errors}");
+    assert!(errors.contains("it lacks operations, sizes"), "{errors}");
 }

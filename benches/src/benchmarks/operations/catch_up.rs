@@ -26,7 +26,7 @@ const INCOMPRESSIBLE_BYTES: usize = 1_000;
 const PAUSE: Duration = Duration::from_millis(50);
 
 pub(super) async fn measure(bytes: u64) -> Row {
-    let [first, second, mut third] = nodes::three().await;
+    let [mut first, mut second, mut third] = nodes::three().await;
     let targets = [&first, &second, &third].map(Server::address);
     let filling = Clients::start(&targets, Duration::ZERO, 1);
     while bytes_below(&first.data_dir()) < bytes {
@@ -47,6 +47,10 @@ pub(super) async fn measure(bytes: u64) -> Row {
     let took = begun.elapsed();
     let wrote = writing.end().await;
     let received = bytes_below(&new.data_dir());
+    // A running node would delete files during the copy, and its compactions would slow it.
+    for node in [&mut first, &mut second, &mut new] {
+        node.kill_nine();
+    }
     let (copied, copying) = copy(&first.data_dir(), first.dir());
     let title =
         "a node with an empty disk joins until it votes in every group, while clients write";
