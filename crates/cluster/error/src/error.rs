@@ -90,10 +90,6 @@ pub enum Error {
     #[error("{0}")]
     Together(std::sync::Arc<Error>),
 
-    /// The feed failed.
-    #[error(transparent)]
-    Feed(acquaint_feed::Error),
-
     /// The store failed.
     #[error(transparent)]
     Storage(acquaint_storage::Error),
@@ -173,10 +169,7 @@ impl Error {
                 | Storage::UnknownRollup { .. }
                 | Storage::Unreachable { .. }
                 | Storage::Replacing { .. },
-            )
-            | Self::Feed(acquaint_feed::Error::Storage(Storage::Replacing { .. })) => {
-                ErrorCode::Unavailable
-            }
+            ) => ErrorCode::Unavailable,
             Self::Overloaded { .. }
             | Self::Consensus(Consensus::QueueFull { .. } | Consensus::TooManyReaders { .. }) => {
                 ErrorCode::Overloaded
@@ -197,7 +190,6 @@ impl Error {
             | Self::Thread(_)
             | Self::Metrics(_)
             | Self::Consensus(_)
-            | Self::Feed(_)
             | Self::Storage(_) => ErrorCode::Internal,
         }
     }
@@ -213,14 +205,10 @@ impl From<acquaint_storage::Error> for Error {
 }
 
 impl From<acquaint_feed::Error> for Error {
-    fn from(error: acquaint_feed::Error) -> Self {
-        match error {
-            // The message of the feed would hide the remedy.
-            acquaint_feed::Error::Storage(damage @ acquaint_storage::Error::Corrupt { .. }) => {
-                Self::Storage(damage)
-            }
-            error => Self::Feed(error),
-        }
+    /// Callers act on the error of the store: a read that needs the disk, for example, is repeated
+    /// on another thread.
+    fn from(acquaint_feed::Error::Storage(error): acquaint_feed::Error) -> Self {
+        error.into()
     }
 }
 
@@ -244,5 +232,20 @@ impl From<Error> for ServiceError {
         let retry_after = error.retry_after_seconds().map(Duration::from_secs);
         let ErrorDetail { code, message, successors, .. } = error.detail();
         Self::Refused { code, message, retry_after, successors }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use acquaint_storage::Error as Storage;
+
+    use super::*;
+
+    #[test]
+    fn a_read_of_the_feed_fails_as_any_read_of_the_store() {
+        let of_feed = |error| Error::from(acquaint_feed::Error::Storage(error));
+        assert!(matches!(of_feed(Storage::NotInMemory), Error::Storage(Storage::NotInMemory)));
+        let too_large = of_feed(Storage::ReadTooLarge { bytes_max: 1 });
+        assert!(matches!(too_large, Error::ReadTooLarge { bytes_max: 1 }));
     }
 }
