@@ -204,14 +204,6 @@ impl From<acquaint_storage::Error> for Error {
     }
 }
 
-impl From<acquaint_feed::Error> for Error {
-    /// Callers act on the error of the store: a read that needs the disk, for example, is repeated
-    /// on another thread.
-    fn from(acquaint_feed::Error::Storage(error): acquaint_feed::Error) -> Self {
-        error.into()
-    }
-}
-
 impl From<TokenError> for Error {
     fn from(error: TokenError) -> Self {
         Self::refused(ErrorCode::InvalidToken, error.to_string())
@@ -232,20 +224,5 @@ impl From<Error> for ServiceError {
         let retry_after = error.retry_after_seconds().map(Duration::from_secs);
         let ErrorDetail { code, message, successors, .. } = error.detail();
         Self::Refused { code, message, retry_after, successors }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use acquaint_storage::Error as Storage;
-
-    use super::*;
-
-    #[test]
-    fn a_read_of_the_feed_fails_as_any_read_of_the_store() {
-        let of_feed = |error| Error::from(acquaint_feed::Error::Storage(error));
-        assert!(matches!(of_feed(Storage::NotInMemory), Error::Storage(Storage::NotInMemory)));
-        let too_large = of_feed(Storage::ReadTooLarge { bytes_max: 1 });
-        assert!(matches!(too_large, Error::ReadTooLarge { bytes_max: 1 }));
     }
 }

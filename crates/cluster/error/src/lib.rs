@@ -3,7 +3,7 @@
 //! - A refusal is a mistake of the caller, and is not logged.
 //! - `Unavailable` means that the outcome is unknown. The same request can be repeated safely.
 //! - `Internal` is a fault of the node. The code that converts it into a response logs it, once.
-//! - It knows the store, the groups and the feed, and no part above them. Such a part declares its
+//! - It knows the store and the groups, and no part above them. Such a part declares its
 //!   own errors, and gives them a code as a [`Cause`].
 
 mod cause;

@@ -8,10 +8,11 @@
 
 use std::collections::VecDeque;
 
+use acquaint_storage::Error;
 use acquaint_storage::row::FeedPosition;
 use parking_lot::Mutex;
 
-use crate::{Error, Outbox};
+use crate::Outbox;
 
 /// The maximum number of rows that one call counts.
 const SCAN_ROWS_MAX: usize = 4_096;

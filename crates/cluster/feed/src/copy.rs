@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 
 use acquaint_storage::row::{FeedChangeRow, FeedEntryRow, FeedSpan};
-use acquaint_storage::{GroupId, Key, Order, Read, StateMeta, Store, codec};
+use acquaint_storage::{Error, GroupId, Key, Order, Read, StateMeta, Store, codec};
 use serde::{Deserialize, Serialize};
 
+use crate::FeedNews;
 use crate::feed::entries;
 use crate::writer::last_change;
-use crate::{Error, FeedNews};
 
 /// The entries of one copy, and the size at which it takes no further one.
 const ENTRIES_MAX: usize = 1_024;

@@ -19,9 +19,7 @@ use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{CauseList, FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow};
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, View, codec};
-
-use crate::Error;
+use acquaint_storage::{Error, GroupId, Key, KeyRange, Order, Read, View, codec};
 
 /// The maximum number of log entries in a page.
 const ENTRIES_MAX: usize = 256;

@@ -29,7 +29,6 @@
 
 mod backlog;
 mod copy;
-mod error;
 mod feed;
 mod holds;
 mod news;
@@ -44,7 +43,6 @@ mod writer;
 pub use acquaint_storage::row::FeedCursor;
 pub use backlog::Backlog;
 pub use copy::FeedCopy;
-pub use error::Error;
 pub use feed::{Feed, FeedPage, NextChange, WorkspaceFeed};
 pub use holds::FeedHolds;
 pub use news::FeedNews;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use acquaint_storage::row::{FeedPosition, OutboxRow};
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, RowBytes, Store, codec};
+use acquaint_storage::{Error, GroupId, Key, KeyRange, Order, Read, RowBytes, Store, codec};
 
-use crate::{Error, Recent};
+use crate::Recent;
 
 /// The maximum size of a page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,7 +105,7 @@ impl Outbox {
         let first = Key::Outbox { group: self.group, index: after.index, seq: after.seq };
         let range = KeyRange::outbox(self.group).after(&first);
         let view = self.store.own_view();
-        Ok(view.scan_bytes(&range, Order::Ascending, rows_max)?)
+        view.scan_bytes(&range, Order::Ascending, rows_max)
     }
 
     /// The position of the last row. `None` if there has never been a row: a trim keeps the last.

@@ -13,9 +13,9 @@
 
 use acquaint_profile::Timestamp;
 use acquaint_storage::row::{FeedChangeRow, FeedCursor};
-use acquaint_storage::{Error as StorageError, GroupId, Key, KeyRange, Order, Read, Store, View};
+use acquaint_storage::{Error, GroupId, Key, KeyRange, Order, Read, Store, View};
 
-use crate::{Error, Feed};
+use crate::Feed;
 
 /// The time between two marks.
 const MARK_INTERVAL_MS: i64 = 5 * 60_000;
@@ -87,7 +87,7 @@ impl Feed {
     }
 }
 
-fn put_mark(store: &Store, time: Timestamp, end: &FeedCursor) -> Result<(), StorageError> {
+fn put_mark(store: &Store, time: Timestamp, end: &FeedCursor) -> Result<(), Error> {
     let mut batch = store.batch(GroupId::Registry);
     batch.put(&Key::FeedMark { time }, end);
     batch.commit()

@@ -226,8 +226,7 @@ mod tests {
 
         async fn work(&mut self) -> Result<Progress, Error> {
             let (path, message) = ("data".into(), "wrong checksum".to_owned());
-            let error = acquaint_storage::Error::Corrupt { path, message };
-            Err(acquaint_feed::Error::Storage(error).into())
+            Err(acquaint_storage::Error::Corrupt { path, message }.into())
         }
 
         async fn wait(&mut self) {}
