@@ -69,18 +69,21 @@ async fn settled(server: &Server) -> Value {
 /// `identity score` needs a truth file. Orders do not depend on it, so the generated shop has an
 /// empty truth.
 fn truth_of_nobody(server: &Server) -> PathBuf {
-    let directory = server.dir().to_path_buf();
-    let write = |name: &str, text: &str| std::fs::write(directory.join(name), text).unwrap();
-    write("truth.csv.gz", "messageId,person_id,cls\nnever-sent,p1,ok\n");
-    write("identifiers.csv.gz", "ns,value,owners\n");
-    directory
+    let path = server.dir().join("truth.csv");
+    std::fs::write(&path, "messageId,person_id,cls\nnever-sent,p1,ok\n").unwrap();
+    path
 }
 
-fn score(server: &Server, directory: &Path, orders: usize, seed: u64) -> Value {
-    let file = |name: &str| directory.join(name).to_str().unwrap().to_owned();
+fn score(server: &Server, truth: Option<&Path>, orders: usize, seed: u64) -> Value {
     let mut command = server.command();
-    command.args(["identity", "score", "--json", "--truth", &file("truth.csv.gz")]);
-    command.args(["--owners", &file("identifiers.csv.gz")]);
+    command.args(["identity", "score", "--json", "--truth"]);
+    match truth {
+        Some(directory) => {
+            command.arg(directory.join("truth.csv.gz"));
+            command.arg("--owners").arg(directory.join("identifiers.csv.gz"))
+        }
+        None => command.arg(truth_of_nobody(server)),
+    };
     command.args(["--orders", &orders.to_string(), "--seed", &seed.to_string()]);
     command.env("ACQUAINT_URL", server.url(""));
     let output = command.env("ACQUAINT_TOKEN", TOKEN).output().unwrap();
@@ -116,8 +119,7 @@ async fn gives_one_partition(messages: &[Value], truth: Option<&Path>) {
         let how = ImportOptions { batch_messages, in_flight: 32 };
         import(&server, &disordered(messages, seed), how).await;
         let partition = settled(&server).await;
-        let directory = truth.map_or_else(|| truth_of_nobody(&server), Path::to_owned);
-        let report = score(&server, &directory, orders, seed);
+        let report = score(&server, truth, orders, seed);
         println!(
             "{anchors_groups} groups, batches of {batch_messages}: {} {partition}\n  {} {} {}",
             report["orders"], report["pairwise"], report["oracle"], report["persons"]

@@ -82,9 +82,6 @@ pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         }
     }
     let mut report = ScoreReport::new(tally, arguments.mixed);
-    if arguments.owners.is_none() {
-        report = report.without_owners();
-    }
     if arguments.orders > 0 {
         let live = live_evidence(&arguments.connection.client()?).await?;
         let compute = || test_orders(&live, arguments.orders, arguments.seed);

@@ -32,6 +32,8 @@ pub struct Owners {
     vertices: Vec<Vertex>,
     /// Rows with a placeholder or a malformed value.
     pub(super) unusable: u64,
+    /// Whether the owners come from a file, which may be empty.
+    pub(super) is_given: bool,
 }
 
 /// An identifier in the hands of one owner.
@@ -68,7 +70,7 @@ impl Owners {
         let value_column = table.column("value")?;
         let owners_column = table.column("owners")?;
         let namespaces = Namespaces::builtin();
-        let mut found = Self::default();
+        let mut found = Self { is_given: true, ..Self::default() };
         let mut by_key: BTreeMap<MatchingKey, Merged> = BTreeMap::new();
         while let Some(row) = table.row()? {
             let given = row.filled(namespace_column)?;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use super::owners::Owners;
 use super::partition_scores::PartitionScores;
 use super::tally::{ClassCount, Partitions, Tally};
 use super::truth::Truth;
@@ -173,8 +174,9 @@ impl ScoreReport {
         let (truth, owners) = (tally.truth, tally.owners);
         let (unknown, repeated, profiles_pending) = (tally.unknown, tally.repeated, tally.pending);
         let partitions = tally.partitions();
-        let (live, oracle) = (partitions.live.scores(), partitions.oracle.scores());
-        let bound = partitions.bound.scores();
+        let live = partitions.live.scores();
+        let oracle = owners.is_given.then(|| OracleReport::of(&partitions, &live, owners));
+        let bound = owners.is_given.then(|| BoundReport::of(&partitions));
         let mixed_profiles = mixed(&partitions, truth, mixed_max);
         let messages = MessagesReport {
             scored: live.messages,
@@ -185,23 +187,6 @@ impl ScoreReport {
             profiles_pending,
             classes: partitions.classes,
         };
-        Self { mixed_profiles, ..Self::of(&live, &oracle, &bound, messages, owners.owned()) }
-    }
-
-    /// Leaves out the scores that need the owners of the identifiers.
-    #[must_use]
-    pub fn without_owners(self) -> Self {
-        Self { oracle: None, bound: None, ..self }
-    }
-
-    /// The scores without the lists of examples.
-    fn of(
-        live: &PartitionScores,
-        oracle: &PartitionScores,
-        bound: &PartitionScores,
-        messages: MessagesReport,
-        identifiers: u64,
-    ) -> Self {
         Self {
             messages,
             pairwise: PairwiseReport {
@@ -217,20 +202,8 @@ impl ScoreReport {
                 recall: live.b_cubed_recall,
                 f1: live.b_cubed_f1(),
             },
-            oracle: Some(OracleReport {
-                recall_share: live.recall_share_of(oracle),
-                recall: oracle.recall(),
-                precision: oracle.precision(),
-                identifiers,
-            }),
-            bound: Some(BoundReport {
-                precision: bound.precision(),
-                recall: bound.recall(),
-                mixed: bound.persons_mixed,
-                mixed_share: bound.mixed_share(),
-                pairs_right: bound.pairs_right,
-                pairs_claimed: bound.pairs_claimed,
-            }),
+            oracle,
+            bound,
             persons: PersonsReport {
                 persons: live.persons,
                 mixed: live.persons_mixed,
@@ -246,7 +219,33 @@ impl ScoreReport {
                 p99: live.profiles_per_person.p99,
             },
             orders: None,
-            mixed_profiles: Vec::new(),
+            mixed_profiles,
+        }
+    }
+}
+
+impl OracleReport {
+    fn of(partitions: &Partitions, live: &PartitionScores, owners: &Owners) -> Self {
+        let oracle = partitions.oracle.scores();
+        Self {
+            recall_share: live.recall_share_of(&oracle),
+            recall: oracle.recall(),
+            precision: oracle.precision(),
+            identifiers: owners.owned(),
+        }
+    }
+}
+
+impl BoundReport {
+    fn of(partitions: &Partitions) -> Self {
+        let bound = partitions.bound.scores();
+        Self {
+            precision: bound.precision(),
+            recall: bound.recall(),
+            mixed: bound.persons_mixed,
+            mixed_share: bound.mixed_share(),
+            pairs_right: bound.pairs_right,
+            pairs_claimed: bound.pairs_claimed,
         }
     }
 }
