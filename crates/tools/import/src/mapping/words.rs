@@ -36,6 +36,7 @@ pub(crate) struct Words {
     pub(crate) plans: BTreeMap<State, List>,
     sides: BTreeMap<String, List>,
     mailings: BTreeMap<String, List>,
+    named_mailings: Vec<String>,
     pub(crate) surveys: BTreeMap<String, Pattern>,
     pub(crate) units: BTreeMap<String, Pattern>,
     pub(crate) patterns: Patterns,
@@ -63,9 +64,9 @@ impl Words {
     pub(crate) fn mailing(&self, text: &str) -> Option<&str> {
         let word = self.patterns.mail.removed(text);
         let event = |word: &str| self.mailings.iter().find(|(_, list)| list.has(word));
-        // `sent_weekly_digest` names its mail, but `app_open` is no event of a mailer.
-        let sent = || event(word.split(' ').next()?).filter(|(event, _)| *event == "Email Sent");
-        event(&word).or_else(sent).map(|(event, _)| event.as_str())
+        let first = || event(word.split(' ').next()?);
+        let named = || first().filter(|(event, _)| self.named_mailings.contains(event));
+        event(&word).or_else(named).map(|(event, _)| event.as_str())
     }
 
     /// The outcome of any known status.
