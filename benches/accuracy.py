@@ -79,11 +79,16 @@ class Shop:
     ) -> None:
         score = self.score(url, channels, truth)
         algorithm = self.ask(url, "rules")["serving"]["algorithm"]
-        details = {
-            "recall": score["pairwise"]["recall"],
-            "mixed persons, %": 100 * score["persons"]["mixedShare"],
-            "most persons in a profile": score["largestProfile"]["persons"],
-        }
+        mixed = 100 * score["persons"]["mixedShare"]
+        if truth == HOUSEHOLDS:
+            # The members of a household are to stay apart, so a recall would mislead.
+            details = {"mixed households, %": mixed}
+        else:
+            details = {
+                "recall": score["pairwise"]["recall"],
+                "mixed persons, %": mixed,
+                "most persons in a profile": score["largestProfile"]["persons"],
+            }
         scores = figure("node", round(score["pairwise"]["precision"], 4), details=details)
         print_row(id_, f"precision of algorithm {algorithm}, {title}", "", scores)
 

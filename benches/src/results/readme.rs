@@ -90,6 +90,6 @@ fn accuracy(run: &Run) -> Option<String> {
         detail("accuracy/public", "recall")?,
         mixed("accuracy/all")?,
         mixed("accuracy/without-store")?,
-        mixed("accuracy/households")?,
+        detail("accuracy/households", "mixed households, %")?,
     ))
 }
