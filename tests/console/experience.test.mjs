@@ -82,6 +82,9 @@ test("a computed trait is defined, shown on a customer, and deleted", async () =
   await page.getByLabel("Event, such as").fill("Song Played");
   await press(page, "Save");
   await see(page, "the name of a property");
+  await page.getByLabel("Property").fill("<b>mood");
+  await press(page, "Save");
+  await see(page.getByRole("status"), "no customer has the property `<b>mood`");
   await page.getByLabel("Property").fill("genre");
   await press(page, "Save");
   await see(page, "most frequent value of genre in “Song Played”");
