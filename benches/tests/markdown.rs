@@ -13,15 +13,14 @@ fn published() -> Run {
     Run::read(&acquaint_testing::repository().join("benches/results/full.json")).unwrap()
 }
 
-/// The published run, with invented rows of live traffic.
+/// The published run, with round figures of live traffic.
 fn with_live_traffic() -> Run {
     let mut run = published();
-    run.rows.retain(|row| !["live", "latency"].contains(&row.benchmark()));
+    run.rows.retain(|row| row.benchmark() != "live");
     run.rows.extend([
         Row::new("live/sustained", "visits", "messages/s", 1_000.0)
             .beside("PostgreSQL with search indexes and equal memory", 4_000.0),
         Row::new("live/lookups", "p99", "µs", 1_500.0).beside("the node without traffic", 500.0),
-        Row::new("latency/bulk", "p99", "µs", 900.0),
     ]);
     run
 }

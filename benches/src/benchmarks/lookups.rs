@@ -14,7 +14,9 @@ pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "lookups",
     heading: "Lookups",
     note: "A node caches its answers, so the first lookup of a customer costs more than a later \
-           one. Each turn over all customers asks for other ones, unless its row says otherwise.",
+           one. A turn over all customers draws them at random, so the share of cached answers \
+           rises with the rate and from round to round. In the larger store of [Growth](#growth), \
+           few answers are cached.",
     parts: || names(LOOKUPS.map(|(id, ..)| id)),
     task: Task::Shared(|bench, stage| Box::pin(measure(bench, stage))),
 };

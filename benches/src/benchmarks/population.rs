@@ -10,7 +10,8 @@ pub(super) const BENCHMARK: Benchmark = Benchmark {
     heading: "Population",
     note: "Most benchmarks use this population. A customer has three identifiers and four \
            interactions. Another 512 customers have 24 interactions under nine anchors, which are \
-           the identifiers that messages are stored under.",
+           the identifiers that messages are stored under. The size of the running node includes \
+           its logs, and that of PostgreSQL does not. [Growth](#growth) has the size at rest.",
     parts: Vec::new,
     task: Task::Shared(|bench, stage| Box::pin(measure(bench, stage))),
 };

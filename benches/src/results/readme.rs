@@ -17,7 +17,7 @@ const RESOLVER: Other = (POSTGRES_MERGE, "a simpler resolver in PostgreSQL");
 const INDEXED: Other = (POSTGRES_INDEXED, "a simpler resolver in PostgreSQL with search indexes");
 
 /// A row, its description, and the contenders beside it.
-const HEADLINES: [(&str, &str, &[Other]); 8] = [
+const HEADLINES: [(&str, &str, &[Other]); 9] = [
     (
         "live/sustained",
         "live traffic of customers with long histories, with ten segments",
@@ -29,7 +29,12 @@ const HEADLINES: [(&str, &str, &[Other]); 8] = [
         &[("the node without traffic", "the p99 without traffic")],
     ),
     ("lookups/hot", "lookups of 1,000 hot customers", &[JOIN]),
-    ("lookups/uniform", "lookups of all customers, most for the first time", &[JOIN]),
+    ("lookups/uniform", "lookups of all customers, partly cached", &[JOIN]),
+    (
+        "growth/profiles/lookups",
+        "the same among ten times as many profiles, mostly not cached",
+        &[("a tenth of the profiles", "the rate in the smaller store")],
+    ),
     ("ingest/known/1", "a burst of single messages of known people, 64 clients", &[RESOLVER]),
     ("ingest/new-and-known/100", "a burst of batches of 100, new and known people", &[RESOLVER]),
     (

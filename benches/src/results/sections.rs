@@ -65,7 +65,7 @@ pub(super) const RATIOS: [(&str, &str, &str); 15] = [
     ("conversations/lookup", POSTGRES_CONVERSATION, "a message and then its lookup"),
     ("lookups/hot", "constant bytes", "lookups of 1,000 hot customers"),
     ("lookups/hot", POSTGRES_LOOKUP, "lookups of 1,000 hot customers"),
-    ("lookups/uniform", POSTGRES_LOOKUP, "lookups of all customers, most for the first time"),
+    ("lookups/uniform", POSTGRES_LOOKUP, "lookups of all customers, partly cached"),
     ("lookups/uniform-again", POSTGRES_LOOKUP, "lookups of all customers, each asked for before"),
     ("lookups/mid-conversation", "constant bytes", "lookups right after a write of the customer"),
     ("identity/resolve", "hash map of identifiers", "identity resolution in memory"),
