@@ -16,7 +16,7 @@ cold="acquaint-cli acquaint-config acquaint-console acquaint-mcp"
 mkdir -p "$target/tune"
 {
     echo "[profile.measure.package]"
-    for crate in acquaint-benches $(sed -n 's/^\(acquaint-[a-z-]*\) = { path = .*/\1/p' Cargo.toml); do
+    for crate in acquaint-benches acquaint-cli $(sed -n 's/^\(acquaint-[a-z-]*\) = { path = .*/\1/p' Cargo.toml); do
         echo "$crate.incremental = true"
         echo "$crate.codegen-units = 256"
     done

@@ -64,7 +64,7 @@ compile() {
     kill "$reporter" 2>/dev/null || true
     trap - EXIT
     # Moved, not copied, so that a run that is cut short leaves no half of a library.
-    mv "$building"/*/build/librocksdb-sys-*/out/librocksdb.a "$library/librocksdb.a"
+    mv "$building"/*/build/librocksdb-sys/*/out/librocksdb.a "$library/librocksdb.a"
     rm -rf "$building"
 }
 

@@ -39,13 +39,13 @@ jobs:
     runs-on: ubuntu-24.04
     # The base of deploy/container/Containerfile. A program needs the glibc that it was built with,
     # and that of the runner is newer.
-    container: docker.io/library/rust:1.95.0-bookworm
+    container: docker.io/library/rust:1.100.1-bookworm
     timeout-minutes: 180
     permissions:
       contents: read
     env:
       # For rust-toolchain.toml, rustup would download the latest stable compiler.
-      RUSTUP_TOOLCHAIN: 1.95.0
+      RUSTUP_TOOLCHAIN: 1.100.1
     steps:
       - uses: actions/checkout@v6
         with:

@@ -17,8 +17,8 @@ use acquaint_testing::{
     ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, assert_same_bytes, import,
     number_from, seed_from, sized, stream,
 };
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 const WRITERS: usize = 6;

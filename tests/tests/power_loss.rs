@@ -20,9 +20,9 @@ use acquaint_testing::{
     Host, Isolation, Ledger, PoweredServer, ServerOptions, Writer, form_cluster, isolated,
     number_from, seed_from, sized,
 };
+use rand::rngs::ChaCha8Rng;
 use rand::seq::index;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 /// Rounds with three nodes, each with a power cut of one, two or three of them.
 const ROUNDS_OF_THREE_IN_CI: u64 = 6;

@@ -17,7 +17,7 @@ use acquaint_bench::{
 };
 use acquaint_testing::binary;
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 
 use crate::harness::benchmark::{Bench, Benchmark, Task};
 use crate::harness::contender::{Contender, Heading, Sample, next_run, peer_reason, reason};

@@ -7,8 +7,8 @@ use acquaint_bench::{
     Additions, BenchError, Customer, Ingest, Kind, Message, Pace, Plan, Population, Session,
     Talker, Work, drive, is_shared_identifier,
 };
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use crate::harness::contender::{Contender, Sample, peer_reason, reason};
 use crate::harness::options::{MEMORY_BYTES, Options};

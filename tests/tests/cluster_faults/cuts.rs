@@ -12,7 +12,7 @@ use acquaint_testing::{
 };
 use futures::future::{join_all, select_ok};
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 use serde_json::{Value, json};
 
 use super::{FAULTS, PATIENCE, start};

@@ -26,7 +26,7 @@ use acquaint_testing::{
     assert_same_bytes, form_cluster, isolated, number_from, run_command, seed_from, sized,
 };
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 
 const FAULTS: &str = "ACQUAINT_TEST_FAULTS";
 const SEED: &str = "ACQUAINT_TEST_FAULTS_SEED";

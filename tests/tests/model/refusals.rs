@@ -2,7 +2,7 @@
 
 use acquaint_testing::{Server, TOKEN, WRITE_KEY_PUBLIC};
 use jiff::{SignedDuration, Timestamp};
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! A node with a backup and a webhook, on which the steps happen.
 
 use acquaint_testing::{RecordingProxy, Server, TOKEN};
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use serde_json::{Value, json};

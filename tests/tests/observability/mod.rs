@@ -185,7 +185,7 @@ fn load(nodes: &[&Server], path: &'static str) -> tokio::task::JoinSet<()> {
     for (index, node) in nodes.iter().enumerate() {
         let (http, base) = (node.http().clone(), node.url(""));
         clients.spawn(async move {
-            for turn in 0_u64.. {
+            for turn in 0..=u64::MAX {
                 let message = |number| json!({"type": "identify", "userId": format!("u-{index}-{turn}-{number}")});
                 let batch: Vec<Value> = (0..10).map(message).collect();
                 for request in [

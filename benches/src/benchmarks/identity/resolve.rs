@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use acquaint_bench::Latencies;
 use acquaint_identity::{Effects, Evidence, Memory, Resolver, RowKey, RowValue, Rules, StrandId};
 use rand::SeedableRng;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::SliceRandom;
-use rand_chacha::ChaCha8Rng;
 
 use super::stream::{Message, Stream};
 

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_bench::{Wire, post_request};
 use acquaint_testing::{Server, WRITE_KEY_SERVER};
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 use serde_json::json;
 use tokio::task::JoinHandle;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use acquaint_profile::IdentifierId;
 use acquaint_storage::command::AuditRecord;
 use acquaint_storage::row::{ALL_CUSTOMERS, AuditRow};
-use rand::Rng;
+use rand::RngExt;
 
 use crate::action::Action;
 use crate::caller::Caller;

@@ -41,7 +41,7 @@ pub(crate) struct Arguments {
 
 fn end(text: &str) -> Result<Timestamp, &'static str> {
     let time = if text == "now" { Some(Timestamp::now()) } else { text.parse().ok() };
-    let year = |time: &Timestamp| time.to_zoned(jiff::tz::TimeZone::UTC).year();
+    let year = |time: &Timestamp| time.to_zoned_datetime(jiff::tz::TimeZone::UTC).year();
     time.filter(|time| (2001..3000).contains(&year(time)))
         .ok_or("expected now, or a time from 2001 to 2999 such as 2026-01-31T12:00:00Z")
 }

@@ -99,7 +99,9 @@ impl Entries {
         }
         // A time that cannot be read has passed.
         let valid_until = answer.assurance.valid_until.as_ref().map(|text| {
-            text.parse::<jiff::Timestamp>().map_or(SystemTime::UNIX_EPOCH, SystemTime::from)
+            text.parse::<jiff::Timestamp>()
+                .and_then(SystemTime::try_from)
+                .unwrap_or(SystemTime::UNIX_EPOCH)
         });
         let is_followed = id.is_some() && ticket.has_cursor && !answer.body.pending;
         self.by_key.insert(key, Entry { answer, fresh, valid_until, is_followed });

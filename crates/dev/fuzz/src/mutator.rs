@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 /// The size of an input.
 const INPUT_BYTES_MAX: usize = 64 << 10;

@@ -7,7 +7,7 @@
 //!   cut:   durable += a prefix of unsynced, the next change perhaps torn; now = durable
 //! ```
 
-use rand::Rng;
+use rand::RngExt;
 
 /// The unit that a disk writes completely or not at all.
 const SECTOR_BYTES: u64 = 512;
@@ -66,7 +66,7 @@ impl Content {
     }
 
     /// Simulates a power cut: synced bytes survive, and a random prefix of the unsynced changes.
-    pub(super) fn cut(&mut self, rng: &mut impl Rng) -> Loss {
+    pub(super) fn cut(&mut self, rng: &mut impl RngExt) -> Loss {
         let changes = std::mem::take(&mut self.unsynced);
         let kept = kept(changes.len(), rng);
         let mut loss = Loss { forgotten: (changes.len() - kept) as u64, is_torn: false };
@@ -85,7 +85,7 @@ impl Content {
 
 /// The number of changes that reached the disk. None and all are likely, because they find most
 /// bugs.
-pub(super) fn kept(count: usize, rng: &mut impl Rng) -> usize {
+pub(super) fn kept(count: usize, rng: &mut impl RngExt) -> usize {
     match rng.random_range(0..4) {
         0 => 0,
         1 => count,
@@ -109,7 +109,7 @@ impl Change {
 
     /// Applies the first sectors of a write at random, if it has more than one. The file then ends
     /// there, or already has its new length, with zeros for the missing sectors.
-    fn tear(&self, to: &mut Vec<u8>, rng: &mut impl Rng) -> bool {
+    fn tear(&self, to: &mut Vec<u8>, rng: &mut impl RngExt) -> bool {
         let Self::Write { offset, bytes } = self else {
             return false;
         };
@@ -136,7 +136,7 @@ fn index(number: u64) -> usize {
 #[cfg(test)]
 mod tests {
     use rand::SeedableRng;
-    use rand_chacha::ChaCha8Rng;
+    use rand::rngs::ChaCha8Rng;
 
     use super::*;
 

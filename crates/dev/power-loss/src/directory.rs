@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
-use rand::Rng;
+use rand::RngExt;
 
 /// The inode number of a file or directory.
 pub(super) type Ino = u64;
@@ -89,7 +89,7 @@ impl Directories {
 
     /// Simulates a power cut: of each directory's changes, a random prefix survives. Returns the
     /// number of lost changes.
-    pub(super) fn cut(&mut self, rng: &mut impl Rng) -> u64 {
+    pub(super) fn cut(&mut self, rng: &mut impl RngExt) -> u64 {
         let changes = std::mem::take(&mut self.unsynced);
         // The chance of each change to survive, by directory.
         let kept: BTreeMap<Ino, f64> =
@@ -144,7 +144,7 @@ fn apply(change: &Change, to: &mut Names) {
 #[cfg(test)]
 mod tests {
     use rand::SeedableRng;
-    use rand_chacha::ChaCha8Rng;
+    use rand::rngs::ChaCha8Rng;
 
     use super::*;
 

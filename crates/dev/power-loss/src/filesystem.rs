@@ -9,12 +9,13 @@
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use fuser::{
-    BsdFileFlags, Errno, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation,
-    INodeNo, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory,
-    ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow, WriteFlags,
+    Errno, FallocateFlags, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation,
+    INodeNo, LockOwner, Mode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
+    ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request,
+    SecurityContext, SetAttr, WriteFlags,
 };
 use parking_lot::Mutex;
 
@@ -28,8 +29,6 @@ const REMEMBERED: Duration = Duration::ZERO;
 const GENERATION: Generation = Generation(0);
 /// The unit of `statfs`.
 const BLOCK_BYTES: u32 = 4096;
-/// `FALLOC_FL_KEEP_SIZE`: reserves space and does not change the file.
-const KEEP_SIZE: i32 = 1;
 const NAME_BYTES_MAX: u32 = 255;
 
 /// The handler of the kernel's requests.
@@ -111,29 +110,30 @@ impl Filesystem for PowerFilesystem {
         &self,
         _: &Request,
         ino: INodeNo,
-        _: Option<u32>,
-        _: Option<u32>,
-        _: Option<u32>,
-        size: Option<u64>,
-        _: Option<TimeOrNow>,
-        _: Option<TimeOrNow>,
-        _: Option<SystemTime>,
+        changes: SetAttr,
         _: Option<FileHandle>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<BsdFileFlags>,
+        _: bool,
         reply: ReplyAttr,
     ) {
         let mut volume = self.volume.lock();
-        let resized = size.map_or(Ok(()), |size| volume.resize(ino.0, size));
+        let resized = changes.size.map_or(Ok(()), |size| volume.resize(ino.0, size));
         match resized.and_then(|()| volume.attributes(ino.0)) {
             Ok(found) => reply.attr(&REMEMBERED, &attributes(found)),
             Err(error) => reply.error(error),
         }
     }
 
-    fn mkdir(&self, _: &Request, parent: INodeNo, name: &OsStr, _: u32, _: u32, reply: ReplyEntry) {
+    fn mkdir(
+        &self,
+        _: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        _: Mode,
+        _: Mode,
+        _: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
         self.entry(reply, |volume| volume.make_directory(parent.0, name));
     }
 
@@ -153,6 +153,7 @@ impl Filesystem for PowerFilesystem {
         new_parent: INodeNo,
         new_name: &OsStr,
         flags: RenameFlags,
+        _: Option<Owner>,
         reply: ReplyEmpty,
     ) {
         if !RenameFlags::RENAME_NOREPLACE.contains(flags) {
@@ -168,7 +169,7 @@ impl Filesystem for PowerFilesystem {
         self.entry(reply, |volume| volume.link(ino.0, parent.0, name).map(|()| ino.0));
     }
 
-    fn open(&self, _: &Request, ino: INodeNo, _: OpenFlags, reply: ReplyOpen) {
+    fn open(&self, _: &Request, ino: INodeNo, _: OpenFlags, _: bool, reply: ReplyOpen) {
         match self.volume.lock().open(ino.0) {
             Ok(()) => reply.opened(FileHandle(0), FopenFlags::empty()),
             Err(error) => reply.error(error),
@@ -180,9 +181,12 @@ impl Filesystem for PowerFilesystem {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        _: u32,
-        _: u32,
-        _: i32,
+        _: Mode,
+        _: Mode,
+        _: OpenFlags,
+        _: bool,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
         let mut volume = self.volume.lock();
@@ -268,11 +272,11 @@ impl Filesystem for PowerFilesystem {
         _: FileHandle,
         _: u64,
         _: u64,
-        mode: i32,
+        mode: FallocateFlags,
         reply: ReplyEmpty,
     ) {
         self.empty(reply, |volume| match mode {
-            KEEP_SIZE => volume.attributes(ino.0).map(|_| ()),
+            FallocateFlags::FALLOC_FL_KEEP_SIZE => volume.attributes(ino.0).map(|_| ()),
             _ => Err(Errno::EOPNOTSUPP),
         });
     }

@@ -11,7 +11,7 @@ use std::ffi::{OsStr, OsString};
 
 use fuser::Errno;
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 
 use super::content::Content;
 use super::directory::{Directories, Ino};

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use acquaint_consensus::{NodeId, Runtime};
 use futures::future::join_all;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand_chacha::ChaCha8Rng;
 
 use crate::clients::{Client, Records};
 use crate::cluster::Cluster;

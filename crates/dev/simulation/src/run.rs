@@ -6,8 +6,8 @@ use std::time::Duration;
 use acquaint_consensus::{NodeId, Runtime, runtime::Instant};
 use acquaint_history::{Bounds, MessageSet, linearizable, sessions};
 use acquaint_storage::GroupId;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use crate::audit::{Audit, Event, FinalState};
 use crate::clients::{self, Operations, Records};

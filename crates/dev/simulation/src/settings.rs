@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use acquaint_storage::{GroupId, SlotMap};
-use rand::Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand_chacha::ChaCha8Rng;
 
 use crate::scenario::Scenario;
 

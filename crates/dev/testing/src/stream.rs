@@ -10,8 +10,8 @@ use std::process::Command;
 
 use flate2::read::GzDecoder;
 use rand::SeedableRng;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::SliceRandom;
-use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 
 use crate::binary;

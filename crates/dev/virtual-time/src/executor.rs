@@ -9,9 +9,9 @@ use std::sync::{Arc, Weak};
 use std::task::{Context, Poll, Wake, Waker};
 
 use futures::future::BoxFuture;
-use openraft_rand::SeedableRng;
-use openraft_rand::rngs::SmallRng;
 use parking_lot::Mutex;
+use rand::SeedableRng;
+use rand::rngs::SmallRng;
 
 use crate::time::SimInstant;
 

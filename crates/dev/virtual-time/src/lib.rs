@@ -21,9 +21,9 @@ use futures::channel::oneshot;
 use futures::future::BoxFuture;
 use openraft::AsyncRuntime;
 use openraft::async_runtime::Instant;
-use openraft_rand::SeedableRng;
-use openraft_rand::rngs::SmallRng;
 use openraft_rt_tokio::{TokioMpsc, TokioMutex, TokioOneshot};
+use rand::SeedableRng;
+use rand::rngs::SmallRng;
 
 use self::executor::Executor;
 pub use self::time::{Elapsed, SimInstant, Sleep, Timeout};

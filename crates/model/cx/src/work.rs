@@ -64,7 +64,8 @@ impl Work {
     /// The result of a computation, unless some of its work was refused.
     pub(crate) fn whole<T>(&self, compute: impl FnOnce() -> T) -> Option<T> {
         let before = self.refusals.get();
-        Some(compute()).filter(|_| self.refusals.get() == before)
+        let result = compute();
+        (self.refusals.get() == before).then_some(result)
     }
 
     pub(crate) fn spent(&self) -> usize {

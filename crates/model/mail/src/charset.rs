@@ -1,7 +1,7 @@
 //! The characters of a text whose character set can be missing or wrong.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::charsets::charset_decoder;
 
 /// The names that programs write whatever the text is.
 const DEFAULTS: [&str; 4] = ["us-ascii", "ascii", "utf-8", "utf8"];

@@ -5,16 +5,12 @@
 
 use std::borrow::Cow;
 
-use mail_parser::parsers::MessageStream;
-use mail_parser::{Message, MessageParser, MimeHeaders};
+use mail_parser::{Encoding, Message, MessageParser};
 
 use crate::{Error, charset, plain, quotes};
 
 /// The limit of the headers of a mail or a part.
 pub(crate) const HEADERS_BYTES_MAX: usize = 256 << 10;
-/// The limit of the pieces of parameters in them, as in `filename*1=`. The library compares each
-/// with all others.
-pub(crate) const PIECES_MAX: usize = 256;
 /// The bytes of a text part that are decoded.
 const PART_BYTES_MAX: usize = 1 << 20;
 /// The parts that are read, and their depth.
@@ -82,7 +78,7 @@ impl<'a> Content<'a> {
     /// The text of a part that is plain text or HTML.
     fn decode(&mut self, headers: Option<&Message<'_>>, body: &[u8]) -> String {
         self.is_truncated |= body.len() > PART_BYTES_MAX;
-        let encoding = headers.and_then(|headers| headers.content_transfer_encoding());
+        let encoding = headers.and_then(|headers| headers.root_part().content_transfer_encoding());
         let bytes =
             unwrapped(&body[..body.len().min(PART_BYTES_MAX)], encoding.unwrap_or_default());
         let media = headers.and_then(|headers| headers.content_type());
@@ -103,21 +99,20 @@ impl<'a> Content<'a> {
 
 /// A body without its transfer encoding. One that does not have this encoding stays as it is.
 fn unwrapped<'a>(body: &'a [u8], encoding: &str) -> Cow<'a, [u8]> {
-    let (end, bytes) = match encoding.trim().to_ascii_lowercase().as_str() {
+    match encoding.trim().to_ascii_lowercase().as_str() {
         "base64" => {
             // Some lists add their footer after the last line of base64.
             let is_encoded = |line: &&[u8]| {
                 line.trim_ascii().iter().all(|c| c.is_ascii_alphanumeric() || b"+/=".contains(c))
             };
             match lines(body).take_while(is_encoded).map(<[u8]>::len).sum() {
-                0 => return body.into(),
-                length => MessageStream::new(&body[..length]).decode_base64_mime(b""),
+                0 => body.into(),
+                length => Encoding::Base64.decode(&body[..length]),
             }
         }
-        "quoted-printable" => MessageStream::new(body).decode_quoted_printable_mime(b""),
-        _ => return body.into(),
-    };
-    if end == usize::MAX { body.into() } else { bytes }
+        "quoted-printable" => Encoding::QuotedPrintable.decode(body),
+        _ => body.into(),
+    }
 }
 
 /// The headers of a mail or a part, if it has any, and its body.
@@ -133,13 +128,7 @@ pub(crate) fn split(part: &[u8]) -> Result<(Option<Message<'_>>, &[u8]), Error> 
         }
     }
     let (headers, body) = part.split_at(length);
-    if headers.split(|byte| *byte == b'=').filter(|piece| piece.contains(&b'*')).count()
-        > PIECES_MAX
-    {
-        return Err(Error::ManyPieces);
-    }
-    let headers = MessageParser::default().parse_headers(headers);
-    Ok((headers.filter(|headers| !headers.parts.is_empty()), body))
+    Ok((MessageParser::default().parse_headers(headers), body))
 }
 
 /// The parts between the lines with a boundary; one more than are read, at most.

@@ -37,9 +37,6 @@ pub enum Error {
     /// The headers are too long.
     #[error("size of the mail's headers exceeds limit {} bytes", content::HEADERS_BYTES_MAX)]
     LongHeaders,
-    /// The parameters of the headers have too many pieces.
-    #[error("number of continued parameters in the mail exceeds limit {}", content::PIECES_MAX)]
-    ManyPieces,
     /// The list of the company's addresses is empty.
     #[error("missing company: expected its addresses or domains")]
     NoCompany,

@@ -4,7 +4,7 @@
 
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
-use mail_parser::{Address, DateTime, HeaderForm, HeaderValue, Message, MimeHeaders};
+use mail_parser::{AddressList, DateTime, HeaderForm, Message};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -85,7 +85,8 @@ impl Mail {
         };
         let id = id(&headers, &from, body);
         let own_key = key(headers.message_id().unwrap_or(&id));
-        let earliest = first(headers.references()).or_else(|| first(headers.in_reply_to()));
+        let earliest =
+            [headers.references(), headers.in_reply_to()].into_iter().find_map(|ids| ids?.first());
         let recipients = [headers.to(), headers.cc(), headers.bcc()].into_iter();
         let recipients = Vec::from_iter(recipients.flat_map(addresses).take(RECIPIENTS_MAX));
         let mailboxes = ["delivered-to", "x-original-to", "envelope-to"].into_iter();
@@ -164,7 +165,7 @@ impl Mail {
 fn readable_headers(headers: &Message<'_>, bytes: &[u8]) -> (Option<String>, Option<String>) {
     let read = |headers: &Message<'_>| {
         let name = headers.from().and_then(|from| from.first()?.name());
-        (headers.subject().map(line), name.map(line))
+        (headers.subject().filter(|subject| !subject.is_empty()).map(line), name.map(line))
     };
     if std::str::from_utf8(bytes).is_ok() {
         return read(headers);
@@ -180,8 +181,8 @@ fn readable_headers(headers: &Message<'_>, bytes: &[u8]) -> (Option<String>, Opt
 /// The address and the name that Google Groups has taken out of `From`.
 fn original_sender(headers: &Message<'_>) -> Option<(String, Option<String>)> {
     let parsed = |name: &'static str| {
-        let value = headers.header_as(name, HeaderForm::Addresses).into_iter().next()?;
-        let first = value.as_address()?.first()?;
+        let parsed = headers.headers().all(name).next()?.parse_as(HeaderForm::Addresses);
+        let first = parsed.value().as_address()?.first()?;
         Some((address(first.address()?)?, first.name().map(line)))
     };
     parsed("X-Original-From").or_else(|| parsed("X-Original-Sender"))
@@ -220,12 +221,8 @@ fn key(message_id: &str) -> u64 {
     Sha256::digest(message_id).first_chunk().copied().map_or(0, u64::from_be_bytes).max(1)
 }
 
-fn first<'a>(ids: &'a HeaderValue<'_>) -> Option<&'a str> {
-    ids.as_text_list()?.first().map(AsRef::as_ref)
-}
-
 fn time(headers: &Message<'_>) -> Option<String> {
-    let received = || headers.received_all().find_map(|one| timestamp(&one.date?));
+    let received = || headers.all_received().find_map(|one| timestamp(one.date()?));
     Some(written(headers).or_else(received)?.to_string())
 }
 
@@ -235,7 +232,7 @@ fn written(headers: &Message<'_>) -> Option<Timestamp> {
     exact.ok().or_else(|| timestamp(headers.date()?))
 }
 
-fn timestamp(date: &DateTime) -> Option<Timestamp> {
+fn timestamp(date: DateTime) -> Option<Timestamp> {
     date.is_valid().then(|| Timestamp::from_second(date.to_timestamp()).ok())?
 }
 
@@ -244,8 +241,8 @@ fn list(headers: &Message<'_>) -> Option<String> {
     address(links.split_once("mailto:")?.1.split(['>', '?']).next()?)
 }
 
-pub(crate) fn addresses(field: Option<&Address<'_>>) -> impl Iterator<Item = String> {
-    field.into_iter().flat_map(Address::iter).filter_map(|one| address(one.address()?))
+pub(crate) fn addresses(field: Option<AddressList<'_>>) -> impl Iterator<Item = String> {
+    field.into_iter().flat_map(|list| list.mailboxes()).filter_map(|one| address(one.address()?))
 }
 
 /// One address. A text with two would be two identifiers, and join their owners.
@@ -262,5 +259,5 @@ fn line(text: &str) -> String {
 }
 
 fn start(text: &str, bytes_max: usize) -> &str {
-    (0..=bytes_max.min(text.len())).rev().find_map(|end| text.get(..end)).unwrap_or_default()
+    &text[..text.floor_char_boundary(bytes_max)]
 }

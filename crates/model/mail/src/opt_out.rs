@@ -1,6 +1,6 @@
 //! The mails with which a mail program or a provider reports an opt-out.
 
-use mail_parser::{Message, MimeHeaders};
+use mail_parser::Message;
 
 use crate::content::{between, split};
 use crate::mail::{address, addresses};

@@ -28,8 +28,6 @@ const SENT: &str = "sent|gesendet|envoyé|enviado|enviado el|enviada em|inviato|
 const TO: &str = "to|an|à|a|para|aan|till|til|do|кому|收件人|宛先";
 const SUBJECT: &str = "subject|betreff|objet|asunto|assunto|oggetto|onderwerp|ämne|emne|temat|\
                        тема|主题|件名";
-/// The elements of HTML that are lines.
-const BLOCKS: &str = "div|tr|li|hr|h1|h2|h3|h4";
 
 /// The lines in which quoted headers are looked for.
 const HEADER_LINES: usize = 8;
@@ -228,29 +226,14 @@ pub(crate) fn text_of_html(html: &str) -> String {
     let mut kept = pieces.next().unwrap_or_default().to_owned();
     let mut depth = 0_usize;
     for piece in pieces {
-        let is_end = piece.starts_with('/');
         let mut words = piece.trim_start_matches('/').split(|c: char| !c.is_ascii_alphanumeric());
-        let name = words.next().unwrap_or_default().to_ascii_lowercase();
-        let mut before = "";
-        match name.as_str() {
-            "blockquote" if is_end => {
-                depth = depth.saturating_sub(1);
-                before = "<br>&gt;<br>";
-            }
-            "blockquote" => depth += 1,
-            "td" | "th" => before = " ",
-            name if is_any(BLOCKS, name) && !kept.ends_with("</div>") => before = "<br>",
-            _ => {}
+        let name = words.next().unwrap_or_default();
+        let is_quotation = name.eq_ignore_ascii_case("blockquote");
+        if is_quotation {
+            depth = if piece.starts_with('/') { depth.saturating_sub(1) } else { depth + 1 };
         }
-        if depth > 0 {
-            continue;
-        }
-        // The library knows these elements only without attributes.
-        match (name.as_str(), piece.split_once('>')) {
-            ("br" | "head" | "style" | "script", Some((_, text))) if !is_end => {
-                kept.extend(["<", &name, ">", text]);
-            }
-            _ => kept.extend([before, "<", piece]),
+        if depth == 0 {
+            kept.extend([if is_quotation { "<br>&gt;<br>" } else { "" }, "<", piece]);
         }
     }
     html_to_text(&kept)

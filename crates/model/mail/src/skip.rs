@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use mail_parser::{Message, MimeHeaders};
+use mail_parser::Message;
 use serde::{Deserialize, Serialize};
 
 use crate::company::parts;
@@ -114,7 +114,7 @@ impl Skip {
 
 /// The first value of a header, in lower case.
 pub(crate) fn header(headers: &Message<'_>, name: &str) -> Option<String> {
-    let (_, value) = headers.headers_raw().find(|(own, _)| own.eq_ignore_ascii_case(name))?;
+    let value = headers.headers().all(name).find_map(|one| str::from_utf8(one.raw_value()).ok())?;
     Some(value.trim().to_lowercase())
 }
 

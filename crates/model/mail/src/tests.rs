@@ -282,8 +282,16 @@ fn size_and_depth_are_bounded() {
         assert!(message.to_string().len() < 32_768);
     }
     message(ASKS, &"Content-Type: message/rfc822\n\n".repeat(100_000)).unwrap();
-    let pieces = format!("{ASKS}Content-Type: text/plain{}\n\n", ";a*1=b".repeat(300));
-    assert_eq!(Mail::parse(pieces.as_bytes()).err(), Some(Error::ManyPieces));
+    let pieces = format!("{ASKS}Content-Type: text/plain{}\n\n", ";a*1=b".repeat(40_000));
+    Mail::parse(pieces.as_bytes()).unwrap();
+    let long = format!("{ASKS}X-Long: {}\n\n", "a".repeat(256 << 10));
+    assert_eq!(Mail::parse(long.as_bytes()).err(), Some(Error::LongHeaders));
+}
+
+#[test]
+fn only_the_header_from_names_the_sender() {
+    let mail = Mail::parse(b"From: ada@home.example\nFr om: eve@other.example\n\nHello").unwrap();
+    assert_eq!(mail.addresses().collect::<Vec<_>>(), ["ada@home.example"]);
 }
 
 #[test]

@@ -31,7 +31,7 @@ const NAMES: usize = 0;
 const STREETS: usize = 2;
 const CODES: usize = 6;
 
-type Keys = SmallVec<[u32; 4]>;
+type Keys = SmallVec<u32, 4>;
 
 /// The keys of a record in one class.
 pub(crate) fn keys(record: &Record, class: &[Field]) -> Keys {

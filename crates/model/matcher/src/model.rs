@@ -44,7 +44,7 @@ pub(crate) struct Observation {
     chance: f32,
 }
 
-pub(crate) type Observations = SmallVec<[Observation; 10]>;
+pub(crate) type Observations = SmallVec<Observation, 10>;
 
 /// The estimated parameters. They contain no value of any person.
 #[derive(Clone, Debug, PartialEq)]

@@ -23,7 +23,7 @@ pub struct People<Id> {
     records: Vec<Option<(Id, Arc<Record>)>>,
     free: Vec<u32>,
     /// The slots with each key, in order.
-    postings: HashMap<u32, SmallVec<[u32; 4]>>,
+    postings: HashMap<u32, SmallVec<u32, 4>>,
     terms: Frequencies,
 }
 

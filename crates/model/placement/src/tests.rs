@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 

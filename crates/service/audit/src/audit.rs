@@ -11,7 +11,7 @@ use acquaint_profile::Timestamp;
 use acquaint_replica::{LocalReplica, signed};
 use acquaint_storage::AuditClass;
 use acquaint_storage::command::{AuditLimits, AuditRecord};
-use rand::Rng;
+use rand::RngExt;
 
 use crate::buffer::AuditBuffer;
 use crate::metrics::Metrics;

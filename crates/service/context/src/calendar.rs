@@ -3,19 +3,19 @@
 use acquaint_profile::readable::time_zone;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 
 const DAY_SECONDS: i64 = 86_400;
 
 /// The present moment in a time zone.
 #[derive(Clone, Debug)]
-pub struct Calendar(Zoned);
+pub struct Calendar(ZonedDateTime);
 
 impl Calendar {
     /// The calendar of a zone with an IANA name. Without a known one, it is that of UTC.
     pub fn new(now: Timestamp, zone: Option<&str>) -> Self {
         let zone = zone.and_then(time_zone);
-        Self(now.to_zoned(zone.unwrap_or(TimeZone::UTC)))
+        Self(now.to_zoned_datetime(zone.unwrap_or(TimeZone::UTC)))
     }
 
     /// The calendar of UTC, at this moment.
@@ -94,8 +94,8 @@ impl Calendar {
         day.and_then(|day| self.days_since(day)).is_some_and(|days| days <= 0)
     }
 
-    fn local(&self, time: &str) -> Option<Zoned> {
-        Some(time.parse::<Timestamp>().ok()?.to_zoned(self.0.time_zone().clone()))
+    fn local(&self, time: &str) -> Option<ZonedDateTime> {
+        Some(time.parse::<Timestamp>().ok()?.to_zoned_datetime(self.0.time_zone().clone()))
     }
 
     fn written(&self, time: &str, format: &str) -> String {

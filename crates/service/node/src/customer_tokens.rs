@@ -24,7 +24,7 @@ use bincode::config::standard;
 use bincode::serde::{decode_from_slice, encode_to_vec};
 use data_encoding::{BASE64URL_NOPAD, HEXLOWER};
 use parking_lot::RwLock;
-use rand::Rng;
+use rand::RngExt;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::hmac;
 use serde::{Deserialize, Serialize};

@@ -354,11 +354,7 @@ fn terms_bytes(path: &str, value: &str) -> usize {
 }
 
 fn cut(text: &mut String, bytes_max: usize) {
-    let mut end = bytes_max.min(text.len());
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    text.truncate(end);
+    text.truncate(text.floor_char_boundary(bytes_max));
     text.shrink_to_fit();
 }
 

@@ -60,7 +60,7 @@ fn date(text: &str) -> Option<Date> {
 
 /// The first millisecond of a day in UTC.
 fn start(day: Date) -> Option<f64> {
-    let start = day.to_zoned(TimeZone::UTC).ok()?;
+    let start = day.to_zoned_datetime(TimeZone::UTC).ok()?;
     Some(start.timestamp().as_millisecond() as f64)
 }
 

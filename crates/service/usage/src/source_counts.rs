@@ -214,9 +214,5 @@ fn remark(
 
 /// The text, truncated to a limit at a character boundary.
 pub fn bounded(text: &str, bytes_max: usize) -> &str {
-    let mut end = text.len().min(bytes_max);
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    &text[..end]
+    &text[..text.floor_char_boundary(bytes_max)]
 }

@@ -15,7 +15,7 @@ use acquaint_replica::proposals::accepted;
 use acquaint_storage::command::{DeliveryChange, RegistryCommand};
 use acquaint_storage::row::{DeadLetterRow, SubscriptionRow, WebhookRow, WebhookSecret};
 use acquaint_storage::{Key, KeyRange, Order, Read};
-use rand::Rng;
+use rand::RngExt;
 
 use crate::Webhooks;
 use crate::client::Secret;

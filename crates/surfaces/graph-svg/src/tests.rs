@@ -112,7 +112,7 @@ fn texts(picture: &str) -> Vec<String> {
             }
             Event::Empty(element) => drawn_only(&element),
             Event::End(_) => open -= 1,
-            Event::Text(text) => texts.push(text.decode().unwrap().into_owned()),
+            Event::Text(text) => texts.push(text.into_inner().into_owned()),
             Event::GeneralRef(_) => {}
             other => panic!("{other:?} is not part of an image"),
         }
@@ -123,11 +123,11 @@ fn texts(picture: &str) -> Vec<String> {
 
 fn drawn_only(element: &quick_xml::events::BytesStart<'_>) {
     let known = ["svg", "title", "desc", "style", "rect", "path", "g", "text"];
-    let name = String::from_utf8(element.name().as_ref().to_vec()).unwrap();
-    assert!(known.contains(&name.as_str()), "{name}");
+    let name = element.name().into_inner();
+    assert!(known.contains(&name), "{name}");
     for attribute in element.attributes() {
         let attribute = attribute.unwrap();
-        let name = String::from_utf8(attribute.key.as_ref().to_vec()).unwrap();
+        let name = attribute.key.into_inner();
         assert!(!name.starts_with("on") && !name.contains("href"), "{name}");
     }
 }

@@ -70,10 +70,9 @@ fn tag(body: &[u8]) -> HeaderValue {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
     let mut text = [b'"'; TAG_BYTES];
     text[..2].copy_from_slice(b"W/");
-    for (pair, byte) in text[3..TAG_BYTES - 1].chunks_exact_mut(2).zip(xxh3_128(body).to_be_bytes())
-    {
-        pair[0] = DIGITS[usize::from(byte >> 4)];
-        pair[1] = DIGITS[usize::from(byte & 15)];
+    let (pairs, _) = text[3..TAG_BYTES - 1].as_chunks_mut();
+    for (pair, byte) in pairs.iter_mut().zip(xxh3_128(body).to_be_bytes()) {
+        *pair = [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]];
     }
     HeaderValue::from_bytes(&text).unwrap_or_else(|_| HeaderValue::from_static("W/\"\""))
 }

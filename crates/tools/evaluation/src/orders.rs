@@ -14,9 +14,9 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use acquaint_identity::{Day, Evidence, Memory};
 use acquaint_storage::PartitionDigest;
 use data_encoding::HEXLOWER;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 use serde::Serialize;
 
 use crate::error::EvaluationError;

@@ -4,8 +4,8 @@
 //! - The values are part of the sample's bytes, so the methods are written out here: those of
 //!   `rand` may return other values in a later version.
 
-use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::{RngCore, SeedableRng};
+use rand::rngs::ChaCha8Rng;
+use rand::{Rng as _, SeedableRng};
 use sha2::{Digest, Sha256};
 
 /// One stream.

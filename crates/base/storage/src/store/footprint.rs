@@ -154,7 +154,7 @@ impl Changing<'_> {
                 Some(last << WRITERS_BITS | (state & WRITERS_MASK).saturating_sub(1))
             };
             // The closure always returns a value, so the update always succeeds.
-            let _ = cell.fetch_update(Ordering::SeqCst, Ordering::SeqCst, ended);
+            let _ = cell.try_update(Ordering::SeqCst, Ordering::SeqCst, ended);
         };
         self.cells.drain(..).for_each(|cell| changed(&self.changes.cells[cell as usize]));
         if std::mem::take(&mut self.all) {

@@ -51,7 +51,7 @@ impl InFlight {
     /// size, so that a command above the limit is not refused for ever.
     pub(crate) fn take(self: &Arc<Self>, bytes: u64, bytes_max: u64) -> Option<Reservation> {
         self.bytes
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |held| {
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, |held| {
                 (held == 0 || held.saturating_add(bytes) <= bytes_max).then_some(held + bytes)
             })
             .ok()?;

@@ -5,8 +5,8 @@ use acquaint_history::{
     RegisterOutput, SetOutput, linearizable,
 };
 use proptest::prelude::*;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use crate::every_order::some_order_fits;
 use crate::generated::{HistoryOf, Simulated, generate};

@@ -5,8 +5,8 @@ use acquaint_history::{
     Outcome, Recorder, Register, RegisterInput, RegisterOutput, SetInput, SetOutput, linearizable,
 };
 use proptest::prelude::*;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 /// A correct store: each operation takes effect at a random moment between its begin and its end.
 pub(crate) trait Simulated: Model {

@@ -5,7 +5,7 @@ use acquaint_history::{
     SetInput, SetOutput, Violation, linearizable,
 };
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 
 use crate::generated::generate;
 

@@ -2,8 +2,8 @@
 
 use acquaint_history::{Guarantee, Position, Step, Stepped, sessions};
 use proptest::prelude::*;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 fn step(session: u64, stepped: Stepped, index: u64) -> Step<&'static str> {
     Step { session, key: "a", stepped, position: Position::at(0, index) }

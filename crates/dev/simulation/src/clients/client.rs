@@ -7,9 +7,9 @@ use acquaint_history::{NumberSet, Outcome, Position, SetInput, SetOutput, Step, 
 use acquaint_ingest::Ack;
 use acquaint_storage::codec;
 use bytes::Bytes;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use super::customers::{self, Message};
 use super::records::{BoardKey, Records};

@@ -9,9 +9,9 @@ use acquaint_consensus::{Goal, NodeId, Runtime};
 use acquaint_storage::GroupId;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{Hosts, LayoutRow};
-use rand::Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand_chacha::ChaCha8Rng;
 
 use crate::cluster::{Cluster, Running};
 use crate::runtime::{self, HostRuntime};
@@ -55,7 +55,7 @@ pub(crate) fn across_zones(cluster: &Cluster, rng: &mut ChaCha8Rng) -> Places {
     for group in cluster.settings.groups() {
         let hosts = places.entry(group).or_default();
         for zone in &zones {
-            let mut nodes = zone.choose_multiple(rng, 2).map(|node| node.0);
+            let mut nodes = zone.sample(rng, 2).map(|node| node.0);
             hosts.voters.extend(nodes.next());
             hosts.learners.extend(nodes.next().filter(|_| rng.random_ratio(1, 8)));
         }

@@ -20,8 +20,8 @@ use std::time::Duration;
 use acquaint_consensus::{At, Group, Machine, NodeId, Options, Role, Threading, Topic};
 use acquaint_storage::{Error, GroupId, Store, StoreOptions};
 use parking_lot::Mutex;
-use rand::Rng;
-use rand_chacha::ChaCha8Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 use tempfile::TempDir;
 
 use self::layouts::Layouts;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use acquaint_consensus::{Change, NodeId, Runtime};
-use rand::Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::IndexedRandom;
-use rand_chacha::ChaCha8Rng;
 
 use super::partition::{Shape, both_ways};
 use crate::cluster::Cluster;

@@ -1,9 +1,9 @@
 //! Shapes of network partitions.
 
 use acquaint_consensus::NodeId;
-use rand::Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
-use rand_chacha::ChaCha8Rng;
 
 /// A cut link, from one node to another.
 pub(crate) type Cut = (NodeId, NodeId);

@@ -25,8 +25,8 @@ use acquaint_transport::{CallError, Handler, Lane};
 use bytes::Bytes;
 use futures::channel::oneshot;
 use parking_lot::Mutex;
-use rand::Rng;
-use rand_chacha::ChaCha8Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 
 use self::connection::{Answer, Connection, Request, Route};
 use crate::runtime::{self, Host, virtual_time};

@@ -5,8 +5,8 @@ use std::time::Duration;
 use acquaint_consensus::NodeId;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
-use rand::Rng;
-use rand_chacha::ChaCha8Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 
 use super::settled;
 use crate::clients::Records;

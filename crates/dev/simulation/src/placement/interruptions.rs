@@ -7,7 +7,7 @@ use std::time::Duration;
 use acquaint_consensus::{NodeId, Role};
 use acquaint_storage::GroupId;
 use acquaint_storage::row::Hosts;
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 
 use crate::cluster::{Cluster, layouts};

@@ -8,7 +8,7 @@ use acquaint_consensus::NodeId;
 use acquaint_ingest::Ack;
 use acquaint_storage::GroupId;
 use rand::SeedableRng;
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
 
 use crate::audit::{Audit, FinalState};
 use crate::clients::Records;
@@ -26,9 +26,9 @@ type Checked = Result<(), Box<dyn Error + Send + Sync>>;
 /// Checks a cluster that has recovered.
 pub(crate) async fn check(cluster: &Cluster, records: &Records, state: &FinalState) -> Checked {
     let settings = Settings { has_layouts: false, ..Settings::clone(&cluster.settings) };
-    let (rng, trace) = (ChaCha8Rng::seed_from_u64(0), cluster.trace.clone());
-    let (network, audit) = (Network::new(rng.clone(), trace.clone()), Audit::new(trace.clone()));
-    let single = Cluster::form(settings, network, audit, trace, rng).await;
+    let (rng, trace) = (|| ChaCha8Rng::seed_from_u64(0), cluster.trace.clone());
+    let (network, audit) = (Network::new(rng(), trace.clone()), Audit::new(trace.clone()));
+    let single = Cluster::form(settings, network, audit, trace, rng()).await;
     let loaded = load(&single, records, state).await;
     runtime::wait(WAIT).await;
     let compared = loaded.and_then(|()| compare_profiles(cluster, &single, state));

@@ -24,7 +24,7 @@ use acquaint_history::{
     Bounds, Clock, MessageSet, NumberSet, Outcome, Pending, Recorder, SetInput, SetOutput, Step,
     Stepped, linearizable, sessions,
 };
-use rand::Rng;
+use rand::RngExt;
 use serde_json::Value;
 
 use super::Ledger;
@@ -113,7 +113,7 @@ impl Observations {
     }
 
     /// The current customer, sometimes the previous one.
-    pub(super) fn recent_customer(&self, index: usize, rng: &mut impl Rng) -> String {
+    pub(super) fn recent_customer(&self, index: usize, rng: &mut impl RngExt) -> String {
         let now = self.next[index].load(Ordering::Relaxed) / MESSAGES_PER_CUSTOMER;
         customer(index, now.saturating_sub(u32::from(rng.random_ratio(1, 10))))
     }

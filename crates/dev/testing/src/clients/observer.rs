@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::Position;
 use acquaint_history::{Outcome, SetInput, SetOutput, Stepped};
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::observations::{CUSTOMERS, Key, Observations, ReadResult};

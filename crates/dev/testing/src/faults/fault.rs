@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rand::Rng;
+use rand::RngExt;
 use rand::seq::{IndexedRandom, index};
 
 /// A fault of one node or of its links. It lasts until the cluster recovers it.
@@ -34,14 +34,14 @@ pub enum Fault {
 
 impl Fault {
     /// One fault, sometimes two at once, for a cluster of `nodes`.
-    pub fn draw_some(nodes: u8, rng: &mut impl Rng) -> Vec<Self> {
+    pub fn draw_some(nodes: u8, rng: &mut impl RngExt) -> Vec<Self> {
         let count = 1 + usize::from(nodes > 1 && rng.random_ratio(1, 4));
         let hit = index::sample(rng, usize::from(nodes), count).into_vec();
         let draw = |node| Self::draw(u8::try_from(node).expect("a test has few nodes"), nodes, rng);
         hit.into_iter().map(draw).collect()
     }
 
-    fn draw(node: u8, nodes: u8, rng: &mut impl Rng) -> Self {
+    fn draw(node: u8, nodes: u8, rng: &mut impl RngExt) -> Self {
         let alone = [Self::Kill, Self::PowerLoss, Self::Pause, Self::FullDisk];
         let among_others = [Self::Isolation, Self::Deafness, Self::Muteness, Self::Bridge];
         let of_network = nodes > 1 && rng.random();
@@ -59,7 +59,7 @@ impl Fault {
 }
 
 /// A random duration: often short, sometimes longer than any timeout of a node.
-pub fn draw_length(rng: &mut impl Rng) -> Duration {
+pub fn draw_length(rng: &mut impl RngExt) -> Duration {
     let longest = [300, 2_000, 6_000].choose(rng).expect("the list is not empty");
     Duration::from_millis(rng.random_range(50..*longest))
 }

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use acquaint_power_loss::DiskOptions;
-use rand::Rng;
-use rand_chacha::ChaCha8Rng;
+use rand::RngExt;
+use rand::rngs::ChaCha8Rng;
 
 use super::wrong_clock::WrongClock;
 use super::{Fault, Network};

@@ -78,10 +78,10 @@ pub fn binary() -> PathBuf {
         return PathBuf::from(path);
     }
     let this = std::env::current_exe().expect("a program knows its own path");
-    // Test programs are in <profile>/deps, benchmarks in <profile>.
+    // Test programs are in <profile>/build/<package>/<hash>/out, benchmarks in <profile>.
     this.ancestors()
         .skip(1)
-        .take(2)
+        .take(5)
         .map(|dir| dir.join("acquaint"))
         .find(|path| path.is_file())
         .unwrap_or_else(|| {

@@ -26,7 +26,7 @@ use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
 
 /// One flag for each vertex of evidence. A message has at most sixteen identifiers.
-type Flags = SmallVec<[bool; 16]>;
+type Flags = SmallVec<bool, 16>;
 
 /// The authority of one piece of evidence over each of its vertices.
 pub(crate) struct Authority {

@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 
 /// A map of few entries, in order of key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct SortedMap<K, V>(SmallVec<[(K, V); 2]>);
+pub struct SortedMap<K, V>(SmallVec<(K, V), 2>);
 
 impl<K, V> Default for SortedMap<K, V> {
     fn default() -> Self {
@@ -144,7 +144,7 @@ impl<'a, K, V> IntoIterator for &'a SortedMap<K, V> {
 
 impl<K, V> IntoIterator for SortedMap<K, V> {
     type Item = (K, V);
-    type IntoIter = smallvec::IntoIter<[(K, V); 2]>;
+    type IntoIter = smallvec::IntoIter<(K, V), 2>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.0.into_iter()

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use acquaint_identity::NameRules;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::record;
 use crate::{Hold, Holds, Pair, groups, plan};

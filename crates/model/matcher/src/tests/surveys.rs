@@ -2,7 +2,7 @@
 
 use acquaint_identity::NameRules;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::record;
 use crate::{Field, Level, People, Record, Survey};

@@ -18,7 +18,7 @@ const ERROR_STEPS: usize = 8;
 type Flow = Result<(), Stop>;
 type Emit<'a> = &'a mut dyn FnMut(&Item) -> Flow;
 type Scope<'a> = Option<&'a Link<'a>>;
-type Operands = SmallVec<[Value; 4]>;
+type Operands = SmallVec<Value, 4>;
 
 /// A value, and within `path(…)` the keys that lead to it.
 #[derive(Clone)]
@@ -200,7 +200,7 @@ impl Machine<'_> {
         term: &Term,
         scope: Scope<'_>,
         input: &Item,
-    ) -> Result<SmallVec<[Value; 1]>, Stop> {
+    ) -> Result<SmallVec<Value, 1>, Stop> {
         let mut values = SmallVec::new();
         self.run(term, scope, input, &mut |item| {
             if !values.is_empty() {

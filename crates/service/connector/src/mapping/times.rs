@@ -37,7 +37,7 @@ pub(super) fn find(name: &str, arity: usize) -> Option<Function> {
         ("strftime", 1) => |input, given, budget| {
             let format = read(&given[0], budget)?;
             budget.allocate(format.len() * FORMATTED_BYTES_MAX)?;
-            let text = strtime::format(format, &instant(input)?.to_zoned(TimeZone::UTC));
+            let text = strtime::format(format, &instant(input)?.to_zoned_datetime(TimeZone::UTC));
             Value::text(&text.map_err(|_| Stop::Fault("invalid format".to_owned()))?, budget)
         },
         _ => return None,

@@ -27,7 +27,7 @@ use acquaint_transport::{Admission, AdmissionClaim, ClaimError, ClusterId};
 use data_encoding::HEXLOWER;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::{Node, StartupError};
 

@@ -18,7 +18,7 @@ use acquaint_query::ReadContext;
 use acquaint_storage::Graph;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::ALL_CUSTOMERS;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::Node;
 

@@ -25,7 +25,7 @@ use acquaint_storage::KeyDigest;
 use acquaint_storage::command::{PERSONALIZATION_COMMANDS, RegistryCommand};
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 use data_encoding::HEXLOWER;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::Node;
 

@@ -22,7 +22,7 @@ use acquaint_storage::command::COMMANDS;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{SlotMap, Store, StoreOptions};
 use data_encoding::HEXLOWER;
-use rand::Rng;
+use rand::RngExt;
 
 use crate::admin::admission::AdmittedNode;
 use crate::{OpenFiles, StartupError};

@@ -27,7 +27,7 @@ use acquaint_storage::row::{
     AccessKeyRow, AccessRight, NodeRow, OrderSources, QuotasRow, SettingRow, WorkspaceRow,
 };
 use acquaint_storage::{GroupId, Key, KeyDigest, Read, SlotMap, Store};
-use rand::Rng;
+use rand::RngExt;
 
 use crate::node::DEFAULT_WORKSPACE;
 use crate::worker::membership::{allow_commands, announce};

@@ -12,7 +12,7 @@ use acquaint_query::{LookupOptions, ReadContext};
 use acquaint_replica::ReadGuarantee;
 use acquaint_storage::command::RegistryCommand;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

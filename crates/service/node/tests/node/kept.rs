@@ -7,7 +7,7 @@ use acquaint_api::profiles::{FactRequest, FactStatement, InteractionBody, Profil
 use acquaint_node::Node;
 use acquaint_query::{LookupOptions, TimelineOptions};
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::support::{caller, config, counter, ingest, key, lookup, open, overflow_rows, track};

@@ -14,7 +14,7 @@ use acquaint_storage::row::{IdentityRow, StrandRow};
 use acquaint_storage::{Key, codec};
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, comparable, config, export, open, state_as};

@@ -12,7 +12,7 @@ use acquaint_storage::command::COMMANDS;
 use acquaint_storage::{GroupId, Key, ReadBudget};
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::cluster::Cluster;

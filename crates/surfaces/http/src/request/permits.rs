@@ -56,7 +56,7 @@ impl Permits {
         {
             let more = count.saturating_sub(*held);
             let add = |used: usize| used.checked_add(more).filter(|sum| *sum <= limit);
-            if more > 0 && used.fetch_update(Ordering::Relaxed, Ordering::Relaxed, add).is_err() {
+            if more > 0 && used.try_update(Ordering::Relaxed, Ordering::Relaxed, add).is_err() {
                 return false;
             }
             *held += more;

@@ -77,6 +77,6 @@ impl RequestLog {
     fn may_warn(&self) -> bool {
         let now = self.began.elapsed().as_millis() as u64;
         let take = |next| (now >= next).then_some(now + WARNING_PAUSE_MS);
-        self.next_warning_ms.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
+        self.next_warning_ms.try_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
 }

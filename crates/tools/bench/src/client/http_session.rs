@@ -105,7 +105,7 @@ impl HttpSession {
             200 => read(answer),
             _ => Err(refusal(answer)),
         };
-        self.wire = Some(wire).filter(|_| !closes);
+        self.wire = (!closes).then_some(wire);
         outcome
     }
 }

@@ -5,8 +5,8 @@
 //!   browsers, each with interactions of its own. It represents a customer of several years, and
 //!   for conversations, in which the profile changes between two lookups.
 
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use crate::client::{Device, Message, Properties, Traits};
 

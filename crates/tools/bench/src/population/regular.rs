@@ -5,8 +5,8 @@
 //!   order, and one in twenty with a chat.
 //! - A history ends on the day before its load, so that windows of days select a part of it.
 
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use super::customers::{CITIES, DAY_MILLIS, FIRST_NAMES, PLANS, mixed, uuid};
 use crate::client::{Message, Properties, Traits};
@@ -93,7 +93,7 @@ impl Regular {
     }
 
     /// The events of a visit, whose ids begin with `id`.
-    pub(crate) fn visit(self, id: &str, rng: &mut impl Rng) -> Vec<Message> {
+    pub(crate) fn visit(self, id: &str, rng: &mut impl RngExt) -> Vec<Message> {
         let length = rng.random_range(4..=12);
         let event_id = |place: usize| format!("{id}-{place}");
         let end = match rng.random_range(0..100) {
@@ -110,7 +110,7 @@ impl Regular {
     }
 
     /// The view of a product.
-    pub fn click(self, id: String, rng: &mut impl Rng) -> Message {
+    pub fn click(self, id: String, rng: &mut impl RngExt) -> Message {
         let product = rng.random_range(0..PRODUCTS);
         self.message("track", "web", id).event("Product Viewed").properties(Properties {
             sku: Some(format!("sku-{product}")),
@@ -119,11 +119,11 @@ impl Regular {
         })
     }
 
-    fn page(self, id: String, rng: &mut impl Rng) -> Message {
+    fn page(self, id: String, rng: &mut impl RngExt) -> Message {
         self.message("page", "web", id).named(PAGES[rng.random_range(0..PAGES.len())])
     }
 
-    fn order(self, id: String, rng: &mut impl Rng) -> Message {
+    fn order(self, id: String, rng: &mut impl RngExt) -> Message {
         let properties = Properties {
             order_id: Some(format!("order-{id}")),
             revenue: Some(f64::from(rng.random_range(500..20_000)) / 100.0),
@@ -134,7 +134,7 @@ impl Regular {
     }
 
     /// A question and its reply.
-    fn chat(self, ids: [String; 2], rng: &mut impl Rng) -> Vec<Message> {
+    fn chat(self, ids: [String; 2], rng: &mut impl RngExt) -> Vec<Message> {
         let conversation = format!("chat-{}", ids[0]);
         let texts = CHATS[rng.random_range(0..CHATS.len())];
         let turn = |((id, from), text)| {
@@ -148,7 +148,7 @@ impl Regular {
         ids.into_iter().zip(["customer", "agent"]).zip(texts).map(turn).collect()
     }
 
-    fn sign_up(self, rng: &mut impl Rng) -> Message {
+    fn sign_up(self, rng: &mut impl RngExt) -> Message {
         self.message("identify", "web", format!("load-regular-{}", self.number)).traits(Traits {
             email: Some(format!("{}@example.com", self.user())),
             first_name: Some(FIRST_NAMES[rng.random_range(0..FIRST_NAMES.len())]),

@@ -3,8 +3,8 @@
 //! - Message ids carry the run and the connection, so that no two runs on one store share one.
 //! - The same seed, run and connection give the same messages.
 
-use rand::{Rng, SeedableRng};
-use rand_chacha::ChaCha8Rng;
+use rand::rngs::ChaCha8Rng;
+use rand::{RngExt, SeedableRng};
 
 use super::omnichannel::Mix;
 use super::workload::Workload;

@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use rand::Rng;
+use rand::RngExt;
 
 use crate::client::{Device, Message, Properties, Traits};
 use crate::population::{mixed, time, uuid};
@@ -77,7 +77,7 @@ impl Mix {
     }
 
     /// The next message. `id` is its message id unless it repeats the previous message.
-    pub(crate) fn message(&mut self, id: String, rng: &mut impl Rng) -> Message {
+    pub(crate) fn message(&mut self, id: String, rng: &mut impl RngExt) -> Message {
         if let Some(last) = self.last.take_if(|_| rng.random_range(0..100) < REPEATED_PERCENT) {
             return last;
         }
@@ -97,7 +97,7 @@ impl Mix {
         message
     }
 
-    fn person(&mut self, rng: &mut impl Rng) -> Person {
+    fn person(&mut self, rng: &mut impl RngExt) -> Person {
         let index = rng.random_range(0..PEOPLE);
         let count = self.counts[index];
         self.counts[index] += 1;
@@ -157,7 +157,7 @@ impl Person {
     }
 }
 
-fn event(message: Message, rng: &mut impl Rng) -> Message {
+fn event(message: Message, rng: &mut impl RngExt) -> Message {
     let event = EVENTS[rng.random_range(0..EVENTS.len())];
     let message = message.event(event);
     match event {
@@ -169,7 +169,7 @@ fn event(message: Message, rng: &mut impl Rng) -> Message {
     }
 }
 
-fn order(message: Message, rng: &mut impl Rng) -> Message {
+fn order(message: Message, rng: &mut impl RngExt) -> Message {
     let properties = Properties {
         order_id: Some(format!("order-{}", message.message_id)),
         revenue: Some(f64::from(rng.random_range(500..40_000)) / 100.0),
@@ -179,7 +179,7 @@ fn order(message: Message, rng: &mut impl Rng) -> Message {
     message.properties(properties)
 }
 
-fn web(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn web(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let message = |kind| person.message(kind, "web", id, time, person.browser.clone());
     match rng.random_range(0..100) {
         0..61 => message("page").named(PAGES[rng.random_range(0..PAGES.len())]),
@@ -191,7 +191,7 @@ fn web(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
     }
 }
 
-fn app(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn app(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let installation = person.contact(11);
     let message =
         |kind| person.message(kind, "app", id, time, installation).device(person.app.clone());
@@ -202,7 +202,7 @@ fn app(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
     }
 }
 
-fn shop(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn shop(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let [device, browser] = tablet(rng.random_range(0..TABLETS));
     let device = Device { id: device, ..Device::default() };
     let message = |kind| {
@@ -216,7 +216,7 @@ fn shop(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
     }
 }
 
-fn email(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn email(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let sender = person.contact(14);
     let message = |kind| Message::new(kind, "email", id, time).anonymous(sender);
     match rng.random_range(0..100) {
@@ -225,7 +225,7 @@ fn email(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message 
     }
 }
 
-fn chat(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn chat(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let message = |kind| Message::new(kind, "chat", id, time).anonymous(person.browser.clone());
     match rng.random_range(0..2) {
         0 => message("identify").traits(person.traits(false)),
@@ -233,7 +233,7 @@ fn chat(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
     }
 }
 
-fn till(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
+fn till(person: &Person, id: String, time: i64, rng: &mut impl RngExt) -> Message {
     let receipt = format!("receipt-{id}");
     let message =
         Message::new("track", "pos", id, time).anonymous(receipt).event("Order Completed");
@@ -261,7 +261,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use rand::SeedableRng;
-    use rand_chacha::ChaCha8Rng;
+    use rand::rngs::ChaCha8Rng;
 
     use super::*;
 

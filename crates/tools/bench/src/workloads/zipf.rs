@@ -4,7 +4,7 @@
 //!   table. Ranks are exact to a constant factor near one, which is enough for load.
 //! - Ranks are scattered over the numbers, so that popular customers do not lie side by side.
 
-use rand::Rng;
+use rand::RngExt;
 
 /// Coprime to every number of customers up to its size, since it is a prime.
 const SCATTER: u64 = 2_147_483_647;
@@ -21,14 +21,14 @@ impl Zipf {
     }
 
     /// From zero, the most popular first.
-    fn rank(self, rng: &mut impl Rng) -> usize {
+    fn rank(self, rng: &mut impl RngExt) -> usize {
         let exponent: f64 = rng.random();
         let rank = (self.count as f64 + 1.0).powf(exponent);
         (rank as usize - 1).min(self.count - 1)
     }
 
     /// A customer's number.
-    pub(crate) fn draw(self, rng: &mut impl Rng) -> usize {
+    pub(crate) fn draw(self, rng: &mut impl RngExt) -> usize {
         let rank = self.rank(rng) as u64;
         (rank * SCATTER % self.count as u64) as usize
     }
@@ -37,7 +37,7 @@ impl Zipf {
 #[cfg(test)]
 mod tests {
     use rand::SeedableRng;
-    use rand_chacha::ChaCha8Rng;
+    use rand::rngs::ChaCha8Rng;
 
     use super::*;
 

@@ -7,7 +7,7 @@ use acquaint_api::experience::TransitionKind::{Entered, Inherited};
 use acquaint_node::Timestamp;
 use acquaint_query::LookupOptions;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::{AT, HOUR, Shop, event, now, typed};

@@ -9,7 +9,7 @@ use acquaint_node::Timestamp;
 use acquaint_query::{Depth, Past, ReadContext};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 use super::{HOUR, Shop, event, now, typed};

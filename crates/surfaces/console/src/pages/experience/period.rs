@@ -72,7 +72,7 @@ pub(super) fn month_number(day: Date) -> i32 {
 }
 
 pub(super) fn today() -> Date {
-    Timestamp::now().to_zoned(TimeZone::UTC).date()
+    Timestamp::now().to_zoned_datetime(TimeZone::UTC).date()
 }
 
 fn length(fields: &Fields) -> &str {

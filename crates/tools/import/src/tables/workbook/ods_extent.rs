@@ -57,24 +57,24 @@ struct Extent {
 impl Extent {
     fn begin(&mut self, element: &BytesStart<'_>) -> Result<(), Reason> {
         match element.name().as_ref() {
-            b"table:table" => {
+            "table:table" => {
                 *self = Self { cells: self.all_cells(), bytes: self.bytes, ..Self::default() };
             }
-            b"table:table-row" => {
+            "table:table-row" => {
                 self.row = self.row.followed_by(count(element, "table:number-rows-repeated")?);
                 self.cell = Run::default();
             }
-            b"table:table-cell" | b"table:covered-table-cell" => {
+            "table:table-cell" | "table:covered-table-cell" => {
                 self.cell = self.cell.followed_by(count(element, "table:number-columns-repeated")?);
                 for attribute in element.attributes().with_checks(false) {
                     let attribute = attribute?;
                     let name = attribute.key.as_ref();
-                    if name.starts_with(b"office:") || name == b"table:formula" {
+                    if name.starts_with("office:") || name == "table:formula" {
                         self.add(attribute.value.len() as u64)?;
                     }
                 }
             }
-            b"text:s" => self.add(count(element, "text:c")?)?,
+            "text:s" => self.add(count(element, "text:c")?)?,
             _ => {}
         }
         Ok(())
@@ -104,6 +104,6 @@ impl Extent {
 /// The number in an attribute, which is 1 by default.
 fn count(element: &BytesStart<'_>, name: &str) -> Result<u64, Reason> {
     let Some(attribute) = element.try_get_attribute(name)? else { return Ok(1) };
-    let number = std::str::from_utf8(&attribute.value).ok().and_then(|text| text.parse().ok());
+    let number = attribute.value.parse().ok();
     number.ok_or_else(|| format!("`{name}` is no number").into())
 }

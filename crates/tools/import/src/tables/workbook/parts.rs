@@ -28,7 +28,7 @@ impl Parts {
         match name.as_str() {
             "content.xml" => ods_extent::check(part),
             "sharedstrings.xml" => {
-                let texts = count(part, |element| element.local_name().as_ref() == b"si")?;
+                let texts = count(part, |element| element.local_name().as_ref() == "si")?;
                 check_number("texts", texts, CELLS_MAX)
             }
             "sharedstrings.bin" => check_number("texts", binary_texts(part)?, CELLS_MAX),
@@ -68,11 +68,11 @@ fn count(part: impl BufRead, counts: impl Fn(&BytesStart<'_>) -> bool) -> Result
 }
 
 fn defers_calculation(element: &BytesStart<'_>) -> bool {
-    element.local_name().as_ref() == b"calcPr"
+    element.local_name().as_ref() == "calcPr"
         && element.attributes().with_checks(false).flatten().any(|attribute| {
             matches!(
                 (attribute.key.as_ref(), attribute.value.as_ref()),
-                (b"fullCalcOnLoad", b"1" | b"true") | (b"calcOnSave", b"0" | b"false")
+                ("fullCalcOnLoad", "1" | "true") | ("calcOnSave", "0" | "false")
             )
         })
 }
