@@ -18,13 +18,19 @@ if [ ! -f "$tools/python.installed" ]; then
     "$tools/python/bin/python" -m pip install --quiet --disable-pip-version-check 'hatchling>=1.27'
     touch "$tools/python.installed"
 fi
-# Another version of the generator may write other models.
-generator=openapi-typescript@7.13.0
-if [ "$(cat "$tools/node.installed" 2>/dev/null)" != "$generator" ]; then
-    mkdir -p "$tools/node"
-    npm install --silent --no-audit --no-fund --prefix "$tools/node" 'typescript@5' "$generator"
-    echo "$generator" >"$tools/node.installed"
-fi
+
+# provide FOLDER PACKAGE
+provide() {
+    [ "$(cat "$tools/$1.installed" 2>/dev/null)" != "$2" ] || return 0
+    mkdir -p "$tools/$1"
+    npm install --silent --no-audit --no-fund --prefix "$tools/$1" "$2"
+    echo "$2" >"$tools/$1.installed"
+}
+
+# Another version of the generator may write other models. It uses TypeScript 5 as a library, so the
+# compiler has a folder of its own.
+provide node openapi-typescript@7.13.0
+provide compiler typescript@7.1
 
 # Files of an earlier version would be installed beside the new ones.
 rm -f "$out"/acquaint-*.whl "$out"/acquaint-client-*.tgz
@@ -32,7 +38,7 @@ rm -f "$out"/acquaint-*.whl "$out"/acquaint-client-*.tgz
     --no-build-isolation --wheel-dir "$out" crates/client/python
 
 rm -rf crates/client/typescript/dist
-"$tools/node/node_modules/.bin/tsc" --project crates/client/typescript
+"$tools/compiler/node_modules/.bin/tsc" --project crates/client/typescript
 (cd crates/client/typescript && npm pack --silent --pack-destination "$out" >/dev/null)
 
 for file in "$out"/acquaint-*.whl "$out"/acquaint-client-*.tgz; do

@@ -5,7 +5,7 @@
 #
 #   sh deploy/install-tools.sh build    compiler, make, libclang (RocksDB's bindings), curl
 #   sh deploy/install-tools.sh test     jq, with which a test compares the mappings
-#   sh deploy/install-tools.sh sdk      python3 with venv, node 20 or later, npm
+#   sh deploy/install-tools.sh sdk      python3 with venv, Node.js 26 or later, npm
 #   sh deploy/install-tools.sh openapi  the same, and Chromium
 #   sh deploy/install-tools.sh pictures pngquant and the font for the pictures of the console
 #   sh deploy/install-tools.sh faults   ip and nft (network partitions)
@@ -31,7 +31,7 @@ have_libclang() {
 }
 
 node_is_recent() {
-    have node && [ "$(node -p 'process.versions.node.split(".")[0]')" -ge 20 ]
+    have node && [ "$(node -p 'process.versions.node.split(".")[0]')" -ge 26 ]
 }
 
 # The benchmarks start these servers themselves, so the packages must not run them as services.
@@ -159,11 +159,11 @@ fi
 
 if [ "$purpose" = build ] && ! have cargo; then
     echo "install-tools: no Rust toolchain (cargo) found" >&2
-    echo "install-tools: install Rust 1.90 or later from https://rustup.rs, open a new shell and try again" >&2
+    echo "install-tools: install Rust 1.100 or later from https://rustup.rs, open a new shell and try again" >&2
     exit 1
 fi
 if [ "$purpose" = sdk ] && ! node_is_recent; then
-    echo "install-tools: the node SDK needs node 20 or later; this is $(node --version 2>/dev/null || echo none)" >&2
+    echo "install-tools: the clients and their tests need Node.js 26 or later from https://nodejs.org; this is $(node --version 2>/dev/null || echo none)" >&2
     exit 1
 fi
 echo "install-tools: everything for '$purpose' is here"

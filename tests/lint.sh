@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/.."
 dir="${ACQUAINT_TEST_SDK_DIR:-$HOME/.cache/acquaint/sdk}/lint"
 python="mypy==2.5.0 ruff==0.17.8"
-node="typescript@5.9"
+node="typescript@7.1"
 
 if [ "$(cat "$dir/installed" 2>/dev/null)" != "$python $node" ]; then
     python3 -m venv --clear "$dir"

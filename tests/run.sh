@@ -78,8 +78,7 @@ fi
 tools() {
     sh deploy/install-tools.sh build || return
     [ "$mode" = verify ] || sh deploy/install-tools.sh test || return
-    # With an old Node.js, only the tests of its SDKs are skipped.
-    sh deploy/install-tools.sh sdk || command -v npm >/dev/null
+    sh deploy/install-tools.sh sdk
 }
 
 structure() {

@@ -18,7 +18,7 @@ jobs:
     # The first run compiles RocksDB.
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: actions/cache@v4
         with:
           path: |
@@ -26,10 +26,14 @@ jobs:
             ~/.cargo/registry
           key: acquaint-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
           restore-keys: acquaint-${{ runner.os }}-
+      - run: rustup update stable
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # For the S3 server of the backup tests.
       - uses: mamba-org/setup-micromamba@v2
       - run: make test
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: test-times
@@ -40,5 +44,6 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
+      - run: rustup update stable
       - run: make deny

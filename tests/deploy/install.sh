@@ -36,6 +36,6 @@ provide() {
 
 provide conda kubernetes-helm=4.2.0 docker-compose=5.5.1 shellcheck=0.11.0 actionlint=1.7.12 &
 provide pip kubernetes-validate==1.37.0 cyclonedx-python-lib==11.14.0 cryptography==51.0.1 &
-provide npm dockerfile-utils@0.16.3 @kubernetes-models/cert-manager@4.4.4 \
+provide npm dockerfile-utils@0.16.3 @kubernetes-models/cert-manager@6.0.0 \
     @kubernetes-models/prometheus-operator@6.0.0 &
 wait

@@ -11,7 +11,7 @@ schemathesis=4.32.5
 if [ "$(cat "$dir/schemathesis/version" 2>/dev/null)" != "$schemathesis" ]; then
     python3 -m venv --clear "$dir/schemathesis"
     "$dir/schemathesis/bin/python" -m pip install --quiet --disable-pip-version-check \
-        "schemathesis==$schemathesis" hypothesis==6.175.0
+        "schemathesis==$schemathesis" hypothesis==6.179.0
     echo "$schemathesis" >"$dir/schemathesis/version"
 fi
 
@@ -20,5 +20,6 @@ fi
 [ -x "$dir/python/bin/python" ] || python3 -m venv "$dir/python"
 "$dir/python/bin/python" -m pip install --quiet --disable-pip-version-check --upgrade \
     openapi-spec-validator openapi-python-client ruff
+# The generator does not work with a later TypeScript.
 npm install --silent --no-audit --no-fund --prefix "$dir" openapi-typescript@7 typescript@5 playwright-core@1
 touch "$dir/installed"

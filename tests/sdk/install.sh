@@ -59,10 +59,9 @@ if [ "${1:-}" != test ] && ! fresh mcp-conformance; then
     [ -f "$dir/python-2.3.4.installed" ] || python_sdk python-2.3.4 'segment-analytics-python==2.3.4'
     python_sdk mcp-python-newest mcp
     python_sdk mcp-python-1 'mcp<2'
-    # The conformance suite needs a newer Node.js than distributions have.
     mkdir -p "$dir/mcp-conformance"
     npm install --silent --no-audit --no-fund --prefix "$dir/mcp-conformance" \
-        'node@22' '@modelcontextprotocol/conformance@0.2.0-alpha.12'
+        '@modelcontextprotocol/conformance@0.2.0-alpha.12'
     touch "$dir/mcp-conformance.installed"
 fi
 

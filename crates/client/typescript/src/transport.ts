@@ -106,7 +106,7 @@ export class Transport {
   /** The response with its text, or the reason why there is none. */
   async #attempt(url: string, init: RequestInit, call: Call): Promise<Answer | AcquaintError> {
     const known = init.method === "GET" ? this.#tagged.get(url) : undefined;
-    // `AbortSignal.any` needs Node.js 20.3, and a long-lived signal retains each of its results.
+    // With `AbortSignal.any`, a long-lived signal would retain each of its results.
     const ending = new AbortController();
     const end = (event: Event) => ending.abort((event.target as AbortSignal).reason);
     let timeout: AbortSignal | undefined;

@@ -71,7 +71,7 @@ impl AgentClient {
     pub async fn check_conformance(address: &str) -> Result<(), String> {
         let suite = cache().join("mcp-conformance/node_modules/.bin");
         let results = tempfile::tempdir().expect("a temporary directory can be made");
-        let mut command = Command::new(suite.join("node"));
+        let mut command = Command::new("node");
         command.arg(suite.join("conformance")).args(["server", "--url", address]);
         command.args(["--requirements", "2026-07-28", "--expected-failures"]);
         command.arg(repository().join("tests/sdk/agent-conformance.yml"));
