@@ -37,7 +37,8 @@ fn new(status: StatusCode, media_type: &'static str, body: impl Into<Bytes>) -> 
 
 /// Sets a header. A text that no header can hold is left out.
 fn with(mut response: Response, name: HeaderName, value: &str) -> Response {
-    if let Ok(value) = HeaderValue::from_str(value) {
+    // `from_str` takes only ASCII.
+    if let Ok(value) = HeaderValue::from_bytes(value.as_bytes()) {
         response.headers_mut().insert(name, value);
     }
     response
@@ -79,4 +80,15 @@ pub(crate) fn redirect(url: &str) -> Response {
 
 pub(crate) fn redirect_with_cookie(url: &str, cookie: &str) -> Response {
     with(redirect(url), SET_COOKIE, cookie)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_redirect_keeps_letters_beyond_ascii() {
+        let url = "/console/search?q=Müller";
+        assert_eq!(redirect(url).headers()[LOCATION].as_bytes(), url.as_bytes());
+    }
 }

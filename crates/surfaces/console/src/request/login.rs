@@ -77,7 +77,7 @@ mod tests {
         let cookie = Login::of_form(&form).cookie(true).unwrap();
         let (pair, attributes) = cookie.split_once("; ").unwrap();
         assert_eq!(attributes, "Path=/console; HttpOnly; SameSite=Strict; Secure");
-        let headers = [(COOKIE, format!("other=ü; {pair}").parse().unwrap())];
+        let headers = [(COOKIE, format!("other=ü; {pair}").into_bytes().try_into().unwrap())];
         let login = Login::of_cookie(&headers.into_iter().collect());
         assert_eq!(login.token.as_deref(), Some("a; Domain=x"));
         assert_eq!(login.reason(), "console: Rückfrage");
