@@ -4,7 +4,7 @@
 //! derived rows ─► traits, totals, ids of the members ─► each member from the replicated rows
 //! ```
 //!
-//! - The evaluator of segments writes the [`rows`].
+//! - The evaluator of segments writes the [rows](acquaint_experience_rows::accounts).
 //! - Each member is shown under its own consent and masks, and only while it is a member.
 
 pub(crate) mod dependencies;

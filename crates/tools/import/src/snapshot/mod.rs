@@ -6,7 +6,7 @@
 //! file ────────────► rows ──┘           └─► removals, after the values are stored
 //! ```
 //!
-//! - The state is the messages of the earlier runs, which have a [`Mark`]. So erasure, undo,
+//! - The state is the messages of the earlier runs, which have a `Mark`. So erasure, undo,
 //!   retention, exports and backups treat it as they treat them.
 //! - A message has no time and the id of a line. A node therefore dates its traits at the receipt,
 //!   lets its grants lift no refusal, and rejects it for an erased person.
