@@ -41,6 +41,8 @@ const AFTER_AN_EVENT: [&str; 7] = [
     "acquaint_http_refused_total",
     "acquaint_ingest_rejections_total",
 ];
+/// The names of members come from certificates, which these nodes do not have.
+const ONLY_WITH_TLS: &str = "acquaint_member_info";
 
 /// Whether Prometheus is installed.
 fn has_prometheus(test: &str) -> bool {
@@ -142,6 +144,7 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
         "deploy/prometheus/alerts.yml",
         "crates/cli/src/commands/status.rs",
     ];
+    let mut missing = Vec::new();
     for path in
         pages.map(|page| page.unwrap().path()).chain(others.map(|path| repository().join(path)))
     {
@@ -149,9 +152,12 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
         let words = text.split(|letter: char| !letter.is_alphanumeric() && !"_:".contains(letter));
         for name in words.filter(|word| word.starts_with("acquaint_") && !word.contains("::")) {
             let is_there = [" ", "{"].iter().any(|end| metrics.contains(&format!("{name}{end}")));
-            assert!(is_there || AFTER_AN_EVENT.contains(&name), "{}: {name}", path.display());
+            if !is_there && !AFTER_AN_EVENT.contains(&name) && name != ONLY_WITH_TLS {
+                missing.push(format!("{}: {name}", path.display()));
+            }
         }
     }
+    assert!(missing.is_empty(), "metrics that the node does not have: {missing:#?}");
 }
 
 /// Enables a segment, and stores a customer with data for every measure that has a gauge.
