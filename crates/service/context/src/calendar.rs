@@ -51,7 +51,10 @@ impl Calendar {
 
     /// The number of midnights between a time or a day and now. None if the text is neither.
     pub(crate) fn days_since(&self, time: &str) -> Option<i64> {
-        let day = self.local(time).map(|time| time.date()).or_else(|| time.parse::<Date>().ok())?;
+        let day = match time.parse::<Timestamp>() {
+            Ok(time) => self.0.time_zone().to_datetime(time).date(),
+            Err(_) => time.parse::<Date>().ok()?,
+        };
         Some(self.0.date().duration_since(day).as_secs() / DAY_SECONDS)
     }
 
@@ -94,12 +97,9 @@ impl Calendar {
         day.and_then(|day| self.days_since(day)).is_some_and(|days| days <= 0)
     }
 
-    fn local(&self, time: &str) -> Option<ZonedDateTime> {
-        Some(time.parse::<Timestamp>().ok()?.to_zoned_datetime(self.0.time_zone().clone()))
-    }
-
     fn written(&self, time: &str, format: &str) -> String {
-        self.local(time).map_or_else(|| time.to_owned(), |time| time.strftime(format).to_string())
+        let Ok(instant) = time.parse::<Timestamp>() else { return time.to_owned() };
+        instant.to_zoned_datetime(self.0.time_zone().clone()).strftime(format).to_string()
     }
 }
 

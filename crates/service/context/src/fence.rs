@@ -13,18 +13,24 @@ pub(crate) const NOTE: &str =
 /// Puts a text between two marks. The marks have a number that depends on the text and is not in
 /// it, so no text can end its fence, and equal texts have equal marks.
 pub fn fence(text: &str) -> String {
-    let number = |seed: u64| xxh3_64(format!("{seed}{text}").as_bytes()) % 1_000_000;
+    let number = |seed: u64| xxh3_64([&seed.to_string(), text].concat().as_bytes()) % 1_000_000;
     let number = (0..).map(number).map(|number| format!("{number:06}"));
     let mark = number.into_iter().find(|mark| !text.contains(mark.as_str())).unwrap_or_default();
-    format!("{NOTE}\n[data {mark}]\n{text}[end {mark}]\n")
+    [NOTE, "\n[data ", &mark, "]\n", text, "[end ", &mark, "]\n"].concat()
 }
 
 /// A text in one line, with at most `chars_max` characters. Characters that control the display or
 /// are invisible are written as their numbers.
 pub fn clean(text: &str, chars_max: usize) -> String {
+    let text = text.trim();
+    // Most texts are short and plain, and stay as they are.
+    let is_printable = |byte| matches!(byte, b' '..=b'~');
+    if text.len() <= chars_max && text.bytes().all(is_printable) && !text.contains("  ") {
+        return text.to_owned();
+    }
     let mut cleaned = String::with_capacity(text.len().min(4 * chars_max));
     let (mut length, mut is_space) = (0, true);
-    for letter in text.trim().chars() {
+    for letter in text.chars() {
         if letter.is_whitespace() {
             if !is_space {
                 cleaned.push(' ');
@@ -76,6 +82,9 @@ mod tests {
             assert_eq!(clean(text, 40), expected);
         }
         assert_eq!(clean("0123456789", 8), "01234567…");
+        assert_eq!(clean(" 0123 567 ", 8), "0123 567");
+        assert_eq!(clean("a  b", 8), "a b");
+        assert_eq!(clean("a\u{7f}", 8), "a\\u{7f}");
     }
 
     #[test]

@@ -12,10 +12,11 @@
 //! - It enters without its details, and then ends with `…`. They follow at a lower value, and long
 //!   ones only after all other facts.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Card, Room, place};
+use super::{Card, Room, TOKEN_BYTES, place};
 use crate::facts::{Fact, Rank};
 use crate::fence::clean;
 use crate::section::Section;
@@ -24,8 +25,6 @@ use crate::section::Section;
 const TOPIC_FACTOR: u64 = 4;
 /// The share of the budget that the results of a search get before the other facts, in percent.
 const RESULTS_SHARE: usize = 60;
-/// The usual number of bytes in a token, for the order of the facts.
-const TOKEN_BYTES: usize = 4;
 /// The tokens that every fact is charged in addition, so that being short is not enough.
 const FACT_TOKENS: usize = 40;
 /// The value of a fact, divided by that of its details.
@@ -57,7 +56,7 @@ struct Offer<'a> {
 }
 
 fn offers<'a>(facts: &'a [Fact], relevant: &BTreeSet<usize>) -> Vec<Offer<'a>> {
-    let (mut offers, mut required) = (Vec::new(), BTreeSet::new());
+    let (mut offers, mut required) = (Vec::with_capacity(facts.len()), BTreeSet::new());
     for (index, fact) in facts.iter().enumerate() {
         let (section, text, time) = (fact.section, fact.essentials(), Reverse(fact.time.as_ref()));
         let plain = section.importance() * fact.weight * 1_000
@@ -148,10 +147,10 @@ impl<'a> Choice<'a> {
     fn add(&mut self, together: &[usize], tokens_max: usize, may_cut: bool) {
         let lacking =
             Vec::from_iter(together.iter().filter(|index| self.chosen[**index].is_none()));
-        let sections =
-            BTreeSet::from_iter(lacking.iter().map(|index| self.facts[**index].shown_in()));
-        let headings =
-            sections.difference(&self.sections).map(|one| self.room.heading_tokens(*one));
+        // The card mostly has the section already, and an empty set allocates nothing.
+        let sections = lacking.iter().map(|index| self.facts[**index].shown_in());
+        let sections = BTreeSet::from_iter(sections.filter(|one| !self.sections.contains(one)));
+        let headings = sections.iter().map(|one| self.room.heading_tokens(*one));
         let Some(mut free) = tokens_max.checked_sub(headings.sum()) else { return };
         let mut texts = Vec::new();
         for index in &lacking {
@@ -182,13 +181,13 @@ impl<'a> Choice<'a> {
 
 /// A text or its start, if `count` gives its tokens.
 fn fitted(text: &str, may_cut: bool, count: impl Fn(&str) -> Option<usize>) -> Option<Chosen> {
-    let (mut chars, mut tokens, mut text) = (text.chars().count(), count(text), text.to_owned());
+    let (mut chars, mut tokens, mut text) = (text.chars().count(), count(text), Cow::from(text));
     while tokens.is_none() && may_cut && chars > CUT_CHARS_MIN {
         chars = chars * 2 / 3;
-        text = clean(&text, chars);
+        text = clean(&text, chars).into();
         tokens = count(&text);
     }
-    Some(Chosen { text, tokens: tokens? })
+    tokens.map(|tokens| Chosen { text: text.into_owned(), tokens })
 }
 
 /// Secures the place of all that a card of these facts shows as open, or to be avoided.
@@ -204,7 +203,7 @@ pub(crate) fn pin_what_is_open(facts: &mut [Fact], room: &Room<'_>) {
 /// Chooses the facts that fit. `relevant` has the places of those that are about the topic.
 pub(crate) fn choose(facts: Vec<Fact>, relevant: &BTreeSet<usize>, room: &Room<'_>) -> Card {
     let chosen = Choice::of(&facts, relevant, room).chosen;
-    let mut card = Card { facts: Vec::new(), left_out: BTreeMap::new() };
+    let mut card = Card { facts: Vec::with_capacity(facts.len()), left_out: BTreeMap::new() };
     for (fact, chosen) in facts.into_iter().zip(chosen) {
         match chosen {
             Some(Chosen { text, .. }) => card.facts.push(Fact { text, ..fact }),

@@ -19,6 +19,8 @@ use crate::tokens;
 
 pub(crate) use choice::{choose, pin_what_is_open};
 
+/// The usual number of bytes in a token.
+const TOKEN_BYTES: usize = 4;
 /// The tokens of the marks, and of the number of facts that were left out, at most.
 const FRAME_TOKENS: usize = 42;
 /// Sections in the list of what was left out, and the further tokens of this list.
@@ -82,7 +84,7 @@ impl Room<'_> {
 
     fn heading(&self, section: Section) -> String {
         let mark = if self.replaced.contains(&section) { " (replaced)" } else { "" };
-        format!("{}{mark}:", section.as_str())
+        [section.as_str(), mark, ":"].concat()
     }
 
     /// The tokens that the first fact of a section adds.
@@ -96,7 +98,8 @@ impl Room<'_> {
     /// The tokens of a fact with this text, if it can fit into `left`. Counting is the main cost of
     /// a card, and a word is at least one token.
     fn tokens(&self, fact: &Fact, text: &str, left: usize) -> Option<usize> {
-        if text.split(' ').count() >= left {
+        let words = 1 + text.bytes().filter(|byte| *byte == b' ').count();
+        if words >= left {
             return None;
         }
         let line = match self.format {
@@ -132,7 +135,7 @@ fn place(fact: &Fact) -> impl Ord {
 impl Card {
     /// The card as a text for a prompt.
     pub(crate) fn text(&self, room: &Room<'_>) -> String {
-        let mut text = String::new();
+        let mut text = String::with_capacity(room.budget * TOKEN_BYTES);
         let mut section = None;
         for fact in &self.facts {
             if section.replace(fact.shown_in()) != Some(fact.shown_in()) {

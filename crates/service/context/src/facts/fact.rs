@@ -155,10 +155,11 @@ impl Fact {
             true => calendar.date(time),
             false => calendar.age(time),
         });
+        // `concat` allocates once, whereas `format!` would grow the line part by part.
         match (age, self.named_source().filter(|source| Some(*source) != usual)) {
-            (None, _) => format!("- {text}"),
-            (Some(age), None) => format!("- {text} ({age})"),
-            (Some(age), Some(source)) => format!("- {text} ({age}, {source})"),
+            (None, _) => ["- ", text].concat(),
+            (Some(age), None) => ["- ", text, " (", &age, ")"].concat(),
+            (Some(age), Some(source)) => ["- ", text, " (", &age, ", ", source, ")"].concat(),
         }
     }
 }

@@ -28,9 +28,13 @@ pub(crate) use passages::{change_text as change_line, passage_fact};
 use words::named_channel;
 pub(crate) use words::{counted, trait_value, value_text, words_of};
 
+/// The facts of a customer with a few orders and conversations.
+const USUAL_FACTS: usize = 32;
+
 /// All facts of a profile that was read with `verbose` and its story.
 pub(crate) fn facts(profile: &ProfileBody, calendar: &Calendar) -> Vec<Fact> {
-    let mut facts = Vec::new();
+    // A fact is large, so each growth of the list would copy much.
+    let mut facts = Vec::with_capacity(USUAL_FACTS);
     customer::add(profile, calendar, &mut facts);
     accounts::add(profile, calendar, &mut facts);
     statements::add(profile, calendar, &mut facts);
