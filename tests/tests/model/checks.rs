@@ -92,11 +92,26 @@ pub(super) async fn transitions(run: &Run) -> Vec<Value> {
 }
 
 /// The triggers that the receiver has got, in their order and each once.
-fn triggers(run: &Run) -> Vec<Value> {
+pub(super) fn triggers(run: &Run) -> Vec<Value> {
     let messages = run.receiver.recorded().into_iter().map(|request| request.json());
     let lists = messages.filter_map(|message| message["data"]["changes"].as_array().cloned());
     let mut seen = BTreeSet::new();
     lists.flatten().filter(|one| seen.insert(one["id"].to_string())).collect()
+}
+
+/// The ids of the received entries that a restore leaves without an exit. The receiver got the
+/// first `before_point` triggers before the restore point.
+pub(super) async fn lost_entries(run: &Run, before_point: usize) -> Vec<String> {
+    let fired = transitions(run).await.into_iter().filter(|one| one["fired"] == true);
+    let latest: BTreeMap<_, _> = fired.map(|one| (one["profileId"].to_string(), one)).collect();
+    let entries = triggers(run).into_iter().enumerate().filter(|(_, one)| one["kind"] == "entered");
+    let lost = entries.filter(|(number, one)| match latest.get(&one["profileId"].to_string()) {
+        // An exit is not delivered if it fires while the webhook is disabled.
+        Some(known) => known["kind"] != "entered",
+        // An entry from before the point must get its exit, even if the node has forgotten it.
+        None => *number >= before_point,
+    });
+    lost.map(|(_, one)| one["id"].to_string()).collect()
 }
 
 /// Invariant: the stored messages and facts alone give the profiles, in every order.
@@ -182,7 +197,8 @@ pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
     let begun = Instant::now();
     loop {
         let mut entered = BTreeSet::new();
-        for trigger in triggers(run) {
+        let is_kept = |one: &Value| !run.lost_entries.contains(&one["id"].to_string());
+        for trigger in triggers(run).into_iter().filter(is_kept) {
             let id = trigger["profileId"].as_str().unwrap().to_owned();
             let _ =
                 if trigger["kind"] == "entered" { entered.insert(id) } else { entered.remove(&id) };

@@ -7,7 +7,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use serde_json::{Value, json};
 
 use super::Step;
-use super::checks::{is_in_audience, logins, profile};
+use super::checks::{is_in_audience, logins, lost_entries, profile, triggers};
 use super::people::{PURPOSE, People};
 use super::refusals::{self, Disturbance, Subscriber};
 use super::trait_rules;
@@ -29,6 +29,16 @@ enum Input {
     Disturb(Subscriber, Disturbance),
 }
 
+/// The point for the next restore.
+#[derive(Clone, Default)]
+struct Point {
+    time: String,
+    /// The number of inputs before it.
+    inputs: usize,
+    /// The number of triggers that the receiver got before it.
+    triggers: usize,
+}
+
 /// The node, and everything around it.
 pub(super) struct Run {
     pub(super) server: Server,
@@ -38,11 +48,12 @@ pub(super) struct Run {
     pub(super) random: StdRng,
     /// The profile ids of the audience at the last restore, after which a receiver reads it anew.
     pub(super) restored_audience: Vec<String>,
+    /// The ids of the entries that the receiver drops when it reads the audience anew.
+    pub(super) lost_entries: Vec<String>,
     target: Target,
     webhook: String,
     inputs: Vec<Input>,
-    /// The time of the point for the next restore, and the number of inputs before it.
-    point: (String, usize),
+    point: Point,
     /// The pairs of logins that are merged.
     merges: Vec<[String; 2]>,
 }
@@ -61,7 +72,7 @@ impl Run {
         let webhooks = server.get("/v1/webhooks").await.1;
         let webhook = webhooks["webhooks"][0]["id"].as_str().unwrap().to_owned();
         let (people, point) = (People::new(&mut random), Default::default());
-        let (inputs, merges, restored_audience) = Default::default();
+        let (inputs, merges, restored_audience, lost_entries) = Default::default();
         let mut run = Self {
             server,
             receiver,
@@ -69,6 +80,7 @@ impl Run {
             subscribers: Vec::new(),
             random,
             restored_audience,
+            lost_entries,
             target,
             webhook,
             inputs,
@@ -175,32 +187,52 @@ impl Run {
         // The ledger has every erasure by the next point.
         next_point(&self.server).await;
         self.server.stop().await;
-        let (time, kept) = self.point.clone();
+        let point = self.point.clone();
         let groups = self.random.random_range(1..=3);
-        self.server = self.target.restore(&format!("--at {time}"), groups).await;
+        self.server = self.target.restore(&format!("--at {}", point.time), groups).await;
         succeeds(at(&self.server, "backup create"));
         self.until_erased().await;
-        for input in &self.inputs[kept..] {
+        for input in &self.inputs[point.inputs..] {
             self.send(input).await;
-            // Inputs that are evaluated together can fire other entries than they did one by one.
+            // One by one, most inputs fire the same entries again, whose exits are then checked.
             super::checks::transitions(self).await;
         }
         // A restore pauses the sweeps.
         if self.inputs.iter().any(|input| matches!(input, Input::Retention)) {
             self.send(&Input::Retention).await;
         }
+        self.enable_webhook().await;
+        self.read_audience(&point).await;
+        self.mark_point().await;
+    }
+
+    /// Returns when the receiver has the notice of missed triggers. All later ones are delivered.
+    async fn enable_webhook(&self) {
+        let notices = || {
+            let messages = self.receiver.recorded().into_iter().map(|request| request.json());
+            messages.filter(|message| message["type"] == "segments.missed").count()
+        };
+        let before = notices();
         succeeds(at(&self.server, &format!("webhook replay {}", self.webhook)));
+        until(&self.server, "the notice of missed triggers", async || notices() > before).await;
+    }
+
+    /// Corrects the receiver's copy of the audience after a restore to this point.
+    async fn read_audience(&mut self, point: &Point) {
+        // The entries depend on the moments of evaluation, so some may not have fired again.
+        let lost = lost_entries(self, point.triggers).await;
+        self.lost_entries.extend(lost);
         self.restored_audience.clear();
         for person in &self.people.all {
             let profile = profile(&self.server, &format!("user_id:{}", person.login)).await;
             let id = profile["id"].as_str().filter(|_| is_in_audience(&profile));
             self.restored_audience.extend(id.map(str::to_owned));
         }
-        self.mark_point().await;
     }
 
     async fn mark_point(&mut self) {
-        self.point = (next_point(&self.server).await, self.inputs.len());
+        let (inputs, triggers) = (self.inputs.len(), triggers(self).len());
+        self.point = Point { time: next_point(&self.server).await, inputs, triggers };
     }
 
     async fn replay(&mut self) {
