@@ -30,7 +30,7 @@ enum Input {
 }
 
 /// The point for the next restore.
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct Point {
     time: String,
     /// The number of inputs before it.
@@ -187,12 +187,11 @@ impl Run {
         // The ledger has every erasure by the next point.
         next_point(&self.server).await;
         self.server.stop().await;
-        let point = self.point.clone();
         let groups = self.random.random_range(1..=3);
-        self.server = self.target.restore(&format!("--at {}", point.time), groups).await;
+        self.server = self.target.restore(&format!("--at {}", self.point.time), groups).await;
         succeeds(at(&self.server, "backup create"));
         self.until_erased().await;
-        for input in &self.inputs[point.inputs..] {
+        for input in &self.inputs[self.point.inputs..] {
             self.send(input).await;
             // One by one, most inputs fire the same entries again, whose exits are then checked.
             super::checks::transitions(self).await;
@@ -202,7 +201,7 @@ impl Run {
             self.send(&Input::Retention).await;
         }
         self.enable_webhook().await;
-        self.read_audience(&point).await;
+        self.read_audience().await;
         self.mark_point().await;
     }
 
@@ -217,10 +216,10 @@ impl Run {
         until(&self.server, "the notice of missed triggers", async || notices() > before).await;
     }
 
-    /// Corrects the receiver's copy of the audience after a restore to this point.
-    async fn read_audience(&mut self, point: &Point) {
+    /// Corrects the receiver's copy of the audience after a restore.
+    async fn read_audience(&mut self) {
         // The entries depend on the moments of evaluation, so some may not have fired again.
-        let lost = lost_entries(self, point.triggers).await;
+        let lost = lost_entries(self, self.point.triggers).await;
         self.lost_entries.extend(lost);
         self.restored_audience.clear();
         for person in &self.people.all {
