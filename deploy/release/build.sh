@@ -12,8 +12,9 @@ target="$(cd "$1" && pwd)"
 cd "$(dirname "$0")/../.."
 
 : "${ACQUAINT_COMMIT:=$(git describe --always --dirty --abbrev=12 --exclude='*' || echo unknown)}"
-: "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct || echo 0)}"
-export ACQUAINT_COMMIT SOURCE_DATE_EPOCH
+export ACQUAINT_COMMIT
+# Not the time of the commit: the crate cc compiles RocksDB again whenever this value changes.
+export SOURCE_DATE_EPOCH=0
 
 rust="" c=""
 for map in "$PWD=/source" "${CARGO_HOME:-$HOME/.cargo}=/cargo" "$target=/target"; do

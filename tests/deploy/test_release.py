@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import sys
 import unittest
 
@@ -75,3 +76,22 @@ class Release(unittest.TestCase):
     def test_a_program_without_symbols_is_refused(self):
         self.compile("-s")
         self.assertRaisesRegex(AssertionError, "cannot find the symbols", self.package)
+
+
+class Build(unittest.TestCase):
+    """Gives build.sh a cargo that prints its environment."""
+
+    def setUp(self):
+        self.work = temporary(self)
+        self.cargo = self.work / "cargo"
+        self.cargo.write_text("#!/bin/sh\nexec env\n")
+        self.cargo.chmod(0o755)
+
+    def environment(self, commit, time):
+        given = {"CARGO": str(self.cargo), "ACQUAINT_COMMIT": commit, "SOURCE_DATE_EPOCH": time}
+        printed = run("sh", DEPLOY / "release/build.sh", self.work, env=os.environ | given)
+        return set(printed.splitlines())
+
+    def test_a_new_commit_changes_only_its_name_for_the_compilers(self):
+        old, new = self.environment("old", "1700000000"), self.environment("new", "1800000000")
+        self.assertEqual(new - old, {"ACQUAINT_COMMIT=new"})
