@@ -32,9 +32,14 @@ git -C source -c user.name=test -c user.email=test@example.com commit --quiet --
 if [ -n "$program" ]; then
     export CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_DEBUG=false
 fi
+# Cargo takes the files of a git checkout as unchanged, and would install the crates of an earlier
+# run. The libraries stay.
+target="${CARGO_TARGET_DIR:-$work}/installed"
+[ ! -d "$target" ] ||
+    "${CARGO:-cargo}" clean --locked --release --workspace --manifest-path source/Cargo.toml --target-dir "$target"
 # RocksDB must compile and link. Optimising it would double its time, and test nothing of ours.
 CXXFLAGS="${CXXFLAGS:-} -O0" "${CARGO:-cargo}" install --locked --git "file://$work/source" acquaint-cli --root "$work" \
-    --target-dir "${CARGO_TARGET_DIR:-$work}/installed"
+    --target-dir "$target"
 demo "$work/bin/acquaint"
 : "${program:=$work/bin/acquaint}"
 
