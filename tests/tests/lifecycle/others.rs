@@ -88,7 +88,6 @@ async fn an_erasure_changes_no_other_customer() {
     assert!(rows(&mut server).await.iter().all(|(_, row)| !row.contains("adelaide")));
 }
 
-/// `crates/client/tests/releases` ensures that `ExportLine` has the variants of the releases.
 #[tokio::test(flavor = "multi_thread")]
 async fn only_an_export_that_asks_has_lines_that_released_programs_cannot_parse() {
     let server = node_with(&household()).await;
