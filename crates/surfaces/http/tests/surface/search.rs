@@ -211,6 +211,10 @@ async fn an_agent_is_told_how_closely_a_customer_matches() {
                 && text.contains(part),
             "{query}: {text}"
         );
+        // Only a customer who has the words as written comes with contact data.
+        let has_contact_data =
+            ["user_id:", "email:", "phone:"].iter().any(|key| text.contains(key));
+        assert_eq!(has_contact_data, query == "WS-884213", "{query}: {text}");
     }
     send(&surface, &[identify("u3", json!({"name": "Greta Lindqvist", "postcode": "80331"}))])
         .await;

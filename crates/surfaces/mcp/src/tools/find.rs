@@ -73,12 +73,16 @@ fn line(customer: &CustomerMatch) -> String {
     let mut fields: Vec<String> = customer.highlights.iter().map(|one| one.field.clone()).collect();
     fields.dedup();
     let seen = customer.last_seen.as_deref().and_then(|time| time.get(..10));
+    let similar = resembling(customer);
+    // Whoever does not have all the words as written is probably not the caller.
+    let is_exact = similar.is_empty() && customer.unmatched.is_empty();
+    let identifiers = customer.identifiers.iter().filter(|_| is_exact);
     let parts = [
         ("", customer.names.clone()),
-        ("", customer.identifiers.iter().take(3).cloned().collect()),
+        ("", identifiers.take(3).cloned().collect()),
         ("last seen ", Vec::from_iter(seen.map(str::to_owned))),
         ("found by ", fields),
-        ("only similar: ", resembling(customer)),
+        ("only similar: ", similar),
         ("does not match: ", customer.unmatched.clone()),
     ];
     let parts = parts.iter().filter(|(_, values)| !values.is_empty());
