@@ -7,6 +7,9 @@ use utoipa::ToSchema;
 pub const CUSTOMER_TOKEN_PREFIX: &str = "acqc_";
 /// The key that stands for the customer of such a token.
 pub const OWN_KEY: &str = "me";
+/// The events in which such a token can state the words of its customer.
+pub const OWN_WORDS_EVENTS: [&str; 4] =
+    ["Message Received", "Ticket Opened", "Ticket Replied", "Feedback Given"];
 /// The default life of such a token in seconds.
 pub const CUSTOMER_TOKEN_SECONDS_DEFAULT: u32 = 900;
 /// Its longest life.

@@ -25,6 +25,8 @@ pub enum WithheldReason {
     Consent,
     /// The token sees identifiers in masked form only.
     Masked,
+    /// The token is for one customer, and sees nothing that is internal.
+    Internal,
 }
 
 impl WithheldReason {
@@ -34,6 +36,7 @@ impl WithheldReason {
             Self::Purpose => "purpose",
             Self::Consent => "consent",
             Self::Masked => "masked",
+            Self::Internal => "internal",
         }
     }
 }

@@ -30,7 +30,8 @@ pub struct TokenForm {
 pub struct Grant {
     /// The person or program that the token was issued for.
     pub subject: String,
-    pub(crate) exp: u64,
+    /// The end of the token, in seconds since 1970.
+    pub exp: u64,
     scopes: Vec<String>,
 }
 

@@ -2295,4 +2295,4 @@ TransitionReason = Literal[
 # The outcome of a message.
 VerdictKind = Literal["accepted", "duplicate", "rejected"]
 # The reason why a field is withheld.
-WithheldReason = Literal["purpose", "consent", "masked"]
+WithheldReason = Literal["purpose", "consent", "masked", "internal"]

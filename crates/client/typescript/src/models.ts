@@ -3214,7 +3214,7 @@ export interface components {
          * @description The reason why a field is withheld.
          * @enum {string}
          */
-        WithheldReason: "purpose" | "consent" | "masked";
+        WithheldReason: "purpose" | "consent" | "masked" | "internal";
         /** @description A match of a word of the query. */
         WordMatch: {
             /** @description The field that matches best. */

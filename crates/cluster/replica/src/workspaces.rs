@@ -289,6 +289,11 @@ impl Workspaces {
         self.holder(token, |right| matches!(right, AccessRight::Token(_)))
     }
 
+    /// The time at which the key with this digest expires, in milliseconds since 1970.
+    pub fn expiry_of(&self, key: KeyDigest) -> Option<i64> {
+        self.table.load().keys.get(&key)?.row.expires_ms
+    }
+
     fn holder(&self, key: KeyDigest, is_of_kind: fn(&AccessRight) -> bool) -> Option<Caller> {
         let table = self.table.load();
         let holder = table.keys.get(&key)?;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use acquaint_profile::Value;
-use acquaint_profile::reading::{Property, Reading, SIDES, Side, WORDS, plain_name};
+use acquaint_profile::reading::{
+    Property, Reading, SIDES, Side, WORDS, is_internal_name, plain_name,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::text::{clipped, readable};
@@ -18,6 +20,9 @@ const NAME_CHARS_MAX: usize = 64;
 pub(crate) const LIST_MAX: usize = 24;
 /// The name of the detail, and of the product, that stands for those beyond the limit.
 const MORE: &str = "…";
+
+/// The start of a text that is not for the customer.
+const INTERNAL: &str = "(internal) ";
 
 const PARCELS: &[&str] = &[
     "tracking_number",
@@ -84,7 +89,11 @@ impl<'a> Fields<'a> {
     /// Takes the reason of a failure or a change.
     pub(crate) fn reason(&mut self) -> Option<String> {
         match self.0.iter().position(|one| one.name.ends_with("reason")) {
-            Some(index) => short(self.0.remove(index).value),
+            Some(index) => {
+                let Property { name, value, .. } = self.0.remove(index);
+                let reason = short(value)?;
+                Some(if is_internal_name(&name) { marked_internal(reason) } else { reason })
+            }
             None => self.text(&["error_message", "error", "cause", "resolution"]),
         }
     }
@@ -139,6 +148,11 @@ impl<'a> Fields<'a> {
         extend(&mut details, named);
         details
     }
+}
+
+/// A text with the mark that it is not for the customer.
+pub(crate) fn marked_internal(text: String) -> String {
+    if text.starts_with(INTERNAL) { text } else { format!("{INTERNAL}{text}") }
 }
 
 /// Adds later details to earlier ones, within the limit.

@@ -12,7 +12,7 @@ use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
 use serde::{Deserialize, Serialize};
 
 use crate::due::DUE;
-use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
+use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, marked_internal, short};
 use crate::text::clipped;
 use crate::thing::marks::{Payment, is_move};
 use crate::waiting::Courtesy;
@@ -100,7 +100,7 @@ pub struct Report {
     pub(crate) is_automatic: bool,
     /// Whether an employee answers the customer in it.
     pub is_reply: bool,
-    /// Whether it is a step of a ticket that the customer does not see.
+    /// Whether it is a note, or a step that the customer does not see.
     pub is_internal: bool,
     pub(crate) due: Option<Due>,
     pub(crate) opt_out: Option<Box<OptOut>>,
@@ -111,10 +111,16 @@ pub struct Report {
 impl Report {
     /// The report of an interaction. `shown` is the same one as the reader may see it.
     pub fn of(sent: &Reading<'_>, shown: &Reading<'_>) -> Self {
-        let (interaction, role) = (sent.interaction, sent.role);
+        let interaction = sent.interaction;
+        let is_internal = sent.is_internal();
+        let role = match sent.role {
+            // In a conversation, it would read as if an agent had said it to the customer.
+            Role::Contact(ContactStep::Message) if is_internal => Role::Note,
+            role => role,
+        };
         let mut fields = Fields::of(shown);
         let key = |names| sent.id(names).map(Cow::into_owned);
-        let ids = id_names(sent);
+        let ids = if role == Role::Note { &[] } else { id_names(sent) };
         let has_words = !matches!(role, Role::Routine | Role::Order(_));
         let has_people = matches!(role, Role::Matter(..) | Role::Contact(_) | Role::Note);
         let (side, is_matter) = (sent.side(), matches!(role, Role::Matter(..)));
@@ -159,7 +165,7 @@ impl Report {
             courtesy: None,
             is_automatic: false,
             is_reply: waiting::is_reply(sent, side),
-            is_internal: is_matter && waiting::is_internal(sent),
+            is_internal,
             due: Due::of(sent).ok().flatten(),
             opt_out: None,
             account: named_account(sent),
@@ -172,6 +178,11 @@ impl Report {
         report.courtesy = (words.and_then(waiting::courtesy))
             .filter(|_| sent.value(&["attachments"]).and_then(short).is_none());
         report.text = report.text.map(|text| clipped(text, WORDS_CHARS_MAX));
+        // A note has its own section. These words stand among those that the customer knows.
+        if is_internal && role != Role::Note {
+            report.text = report.text.map(marked_internal);
+            report.reason = report.reason.map(marked_internal);
+        }
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());
             if report.key.is_none() && entry.order.is_some() {

@@ -121,7 +121,9 @@ def refunds($buyer; $options):
         refund_id: (if .id == $first then first_refund_id else "\(.id)" end),
         refund_amount: $amount,
         currency: $order.currency,
-        reason: (if $amount == 0 then "the refund has failed" else .note | clipped end),
+        reason: (if $amount == 0 then "the refund has failed" else null end),
+        # Shopify shows this note to staff only.
+        internal_reason: (if $amount == 0 then null else .note | clipped end),
         products: [.refund_line_items[:products_max][]? | .line_item + {quantity} | product]
       }
     }

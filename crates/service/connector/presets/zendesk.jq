@@ -8,14 +8,18 @@ def channel:
   {mail: "email", email: "email", voice: "phone", chat: "chat", native_messaging: "chat",
    sms: "sms", whatsapp: "whatsapp"}[.detail.via.channel // "" | ascii_downcase] // "help_desk";
 
-# The input of `track` for a step of the ticket.
+# The input of `track` for a step of the ticket. Its requester does not see a ticket that has no
+# public comment.
 def step($properties):
-  {
+  (if .detail.is_public == false and .event.comment.is_public != true then {internal: true}
+   else {}
+   end) as $mark
+  | {
     id,
     time,
     customer: customer("zendesk"; .detail.requester_id; {}),
     channel: channel,
-    properties: ({ticket_id: "\(.detail.id)"} + $properties)
+    properties: ({ticket_id: "\(.detail.id)"} + $mark + $properties)
   };
 
 def is_solved: . // "" | ascii_downcase | IN("solved", "closed", "archived", "deleted", "scrubbed");

@@ -91,7 +91,9 @@ impl Node {
             Some(token) if self.issuer.is_some() => Parent::Issued(token.to_owned()),
             _ => Parent::Open,
         };
-        let (grant, nonce) = (Grant::new(parent, caller, request)?, rand::rng().random());
+        let mut grant = Grant::new(parent, caller, request)?;
+        grant.until_ms = grant.until_ms.min(self.expiry_of(&grant.parent).unwrap_or(i64::MAX));
+        let nonce = rand::rng().random();
         let holder = grant.holder(caller.clone(), nonce)?;
         // An unknown purpose, or one of several that is not named, would fail each read.
         Disclosure::to(&holder, &workspace)?;
@@ -106,6 +108,18 @@ impl Node {
         body.scopes = grant.scopes().map(|scope| scope.as_str().to_owned()).collect();
         body.purpose = holder.purposes.first().cloned();
         Ok(body)
+    }
+
+    /// The time at which a parent expires, in milliseconds since 1970.
+    fn expiry_of(&self, parent: &Parent) -> Option<i64> {
+        match parent {
+            Parent::Key(digest) => self.local.workspaces().expiry_of(KeyDigest(*digest)),
+            Parent::Issued(token) => {
+                let seconds = self.issuer.as_ref()?.verify(token).ok()?.exp;
+                i64::try_from(seconds).ok()?.checked_mul(1_000)
+            }
+            Parent::Open => None,
+        }
     }
 
     /// The caller with a token for one customer, while it and its parent are valid.

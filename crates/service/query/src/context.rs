@@ -30,7 +30,7 @@ use serde::Serialize;
 
 use crate::accounts::dependencies::Dependencies;
 use crate::addressee::linked::{Linked, VoidGrants};
-use crate::fold::extent::{Part, extent};
+use crate::fold::extent::{Part, certain, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};
 use crate::render;
@@ -292,9 +292,10 @@ impl<'a> ReadContext<'a> {
         debug_assert!(wants_link || !self.disclosure.demands_proof());
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
-            Lookup::Profile(profile) => {
+            Lookup::Profile(mut profile) => {
                 if self.disclosure.is_confined() {
                     self.check_proof(vertex, &profile)?;
+                    profile = certain(profile);
                 }
                 let id = self.noted(profile.canonical);
                 Trace::current().count_profile(|| render::profile_id(id));

@@ -45,7 +45,7 @@ pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};
 pub use fold::attribution::Attribution;
-pub use fold::extent::Part;
+pub use fold::extent::{Part, certain};
 pub use fold::shelves::Depth;
 pub use fold::{Fold, Folded, astray};
 pub use lookup::one;

@@ -1,16 +1,20 @@
 //! The visible data of one customer, for one caller. Every renderer of customer data needs it.
 
 use std::borrow::Cow;
+use std::rc::Rc;
+use std::sync::LazyLock;
 
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
+use acquaint_profile::reading::{InternalPart, Reading};
 use acquaint_profile::{
     Annotation, AsJson, Form, Inference, Interaction, Kind, Profile, Timestamp, Value,
 };
 use serde::{Serialize, Serializer};
 
+use super::own_view::OwnView;
 use super::purpose::Purpose;
-use super::redactor::Redactor;
-use super::{Names, mask};
+use super::redactor::{REMOVED, Redactor};
+use super::{Disclosure, Names, mask};
 use crate::workspace::Workspace;
 
 /// The sections whose data interactions also contain.
@@ -31,6 +35,12 @@ pub(super) const IN_CONTEXT: [Section; 3] =
 
 /// The visible entries of a section without restrictions.
 static ALL: Names = Names::All;
+/// The traits that a token for one customer sees without a purpose.
+static OWN_TRAITS: LazyLock<Names> = LazyLock::new(|| Names::NotInternal(Box::new(Names::All)));
+
+/// The sections that such a token never sees. The counts of events have the names of internal ones,
+/// a group has the record of a company, and the sentiment is a judgement.
+const INTERNAL_SECTIONS: [Section; 3] = [Section::Events, Section::Groups, Section::Sentiment];
 
 /// The visible data of one customer, for one caller.
 pub struct Disclosed<'a> {
@@ -42,19 +52,26 @@ pub struct Disclosed<'a> {
     has_consent: bool,
     /// Finds identifiers in texts, if some are not visible.
     redactor: Option<Redactor>,
+    /// The filter of a token for one customer, which applies whatever the purpose.
+    own_view: Option<Rc<OwnView>>,
 }
 
 impl<'a> Disclosed<'a> {
     pub(super) fn new<'i>(
         workspace: &'a Workspace,
-        purpose: Option<&'a Purpose>,
-        is_masked: bool,
+        disclosure: &'a Disclosure,
         has_consent: bool,
         identifiers: impl IntoIterator<Item = &'i str>,
     ) -> Self {
-        let mut new = Self { workspace, purpose, is_masked, has_consent, redactor: None };
-        if is_masked || !new.shows_all(Section::Identifiers) {
-            new.redactor = Some(Redactor::new(identifiers, is_masked));
+        let purpose = disclosure.purpose.as_deref();
+        let is_masked = disclosure.is_masked;
+        let mut new =
+            Self { workspace, purpose, is_masked, has_consent, redactor: None, own_view: None };
+        let redacts = is_masked || !new.shows_all(Section::Identifiers);
+        if redacts || disclosure.is_confined() {
+            let identifiers = Vec::from_iter(identifiers);
+            new.own_view = disclosure.is_confined().then(|| Rc::new(OwnView::new(&identifiers)));
+            new.redactor = redacts.then(|| Redactor::new(identifiers, is_masked));
         }
         new
     }
@@ -68,7 +85,8 @@ impl<'a> Disclosed<'a> {
     /// The same within an interaction, which can have identifiers that the profile does not list.
     pub fn within(&self, interaction: &Interaction) -> Self {
         let identifiers = interaction.identifiers.iter().map(|one| one.value.as_str());
-        Self { redactor: self.redactor.as_ref().map(|known| known.with(identifiers)), ..*self }
+        let redactor = self.redactor.as_ref().map(|known| known.with(identifiers));
+        Self { redactor, own_view: self.own_view.clone(), ..*self }
     }
 
     /// The end of the consent that the purpose needs, if its consents do not list it. A copy of the
@@ -105,10 +123,16 @@ impl<'a> Disclosed<'a> {
 
     /// The visible entries of a section. None if it is not visible.
     pub fn names(&self, section: Section) -> Option<&'a Names> {
-        let Some(purpose) = self.purpose else {
-            return Some(&ALL);
+        let is_own = self.own_view.is_some();
+        if is_own && INTERNAL_SECTIONS.contains(&section) {
+            return None;
+        }
+        let names = match (self.purpose, is_own && section == Section::Traits) {
+            (None, false) => return Some(&ALL),
+            (None, true) => return Some(&OWN_TRAITS),
+            (Some(purpose), false) => purpose.sections.get(&section)?,
+            (Some(purpose), true) => purpose.own_traits.as_ref()?,
         };
-        let names = purpose.sections.get(&section)?;
         // A customer without consent is visible by the consents alone.
         (self.has_consent || section == Section::Consents).then_some(names)
     }
@@ -125,17 +149,25 @@ impl<'a> Disclosed<'a> {
 
     /// Whether some interactions are not visible.
     pub fn hides_interactions(&self) -> bool {
-        self.purpose
-            .is_some_and(|purpose| !self.has_consent || purpose.interactions.as_ref() != Some(&ALL))
+        self.own_view.is_some()
+            || self.purpose.is_some_and(|purpose| {
+                !self.has_consent || purpose.interactions.as_ref() != Some(&ALL)
+            })
     }
 
     /// Whether an interaction is visible, by the name of its event or by its type.
     pub fn shows(&self, interaction: &Interaction) -> bool {
-        let Some(purpose) = self.purpose else {
-            return true;
-        };
-        self.has_consent
-            && purpose.shows_interaction(interaction.kind, interaction.event.as_deref())
+        let is_in_purpose = self.purpose.is_none_or(|purpose| {
+            self.has_consent
+                && purpose.shows_interaction(interaction.kind, interaction.event.as_deref())
+        });
+        is_in_purpose && self.internal_part(interaction) != Some(InternalPart::Whole)
+    }
+
+    /// The part of an interaction that is withheld as internal. None for a reader of the staff.
+    fn internal_part(&self, interaction: &Interaction) -> Option<InternalPart> {
+        let reading = || Reading::of(interaction, &self.workspace.story.aliases);
+        self.own_view.as_ref().map(|_| reading().internal_part())
     }
 
     /// Whether the number of these events is visible.
@@ -164,15 +196,18 @@ impl<'a> Disclosed<'a> {
         let is_visible = self.shows_properties(interaction);
         let shows_sentiment = self.shows_all(Section::Sentiment);
         let aliases = &self.workspace.story.aliases;
+        let internal_part = self.internal_part(interaction);
         interaction.properties.iter().filter(move |(name, _)| {
-            is_visible && (shows_sentiment || aliases.property(name) != "sentiment")
+            is_visible
+                && (shows_sentiment || aliases.property(name) != "sentiment")
+                && internal_part.is_none_or(|part| part.spares(name, aliases))
         })
     }
 
     /// A visible interaction, with its event and its properties as the caller sees them. `None` if
     /// they are unchanged. Its other members are not for the caller.
     pub fn redacted(&self, interaction: &Interaction) -> Option<Interaction> {
-        if self.purpose.is_none() && self.redactor.is_none() {
+        if self.purpose.is_none() && self.redactor.is_none() && self.own_view.is_none() {
             return None;
         }
         let own = self.within(interaction);
@@ -187,9 +222,11 @@ impl<'a> Disclosed<'a> {
     }
 
     /// The visible part of the stored annotation of a visible interaction. The topic is visible
-    /// with the properties. The other values also need the sentiment.
+    /// with the properties. The other values also need the sentiment. All of it is internal.
     pub fn annotation(&self, original: &Interaction) -> Option<Annotation> {
-        let stored = original.stored_annotation().filter(|_| self.shows_properties(original))?;
+        let is_visible =
+            |_: &Annotation| self.own_view.is_none() && self.shows_properties(original);
+        let stored = original.stored_annotation().filter(is_visible)?;
         let label = |label: Option<String>| Some(self.text(&label?).into_owned());
         let Inference { sentiment, emotion, topic, leaving } = stored.inference;
         let inference = match self.shows_all(Section::Sentiment) {
@@ -218,6 +255,10 @@ impl<'a> Disclosed<'a> {
 
     /// The value of an identifier.
     pub fn identifier<'v>(&self, namespace: &str, value: &'v str) -> Cow<'v, str> {
+        // A message can name a second person, whom it has not joined with the customer.
+        if self.own_view.as_ref().is_some_and(|own| !own.has(value)) {
+            return Cow::Borrowed(REMOVED);
+        }
         if !self.is_masked {
             return Cow::Borrowed(value);
         }
@@ -227,17 +268,20 @@ impl<'a> Disclosed<'a> {
 
     /// A text, without identifiers that are not visible.
     pub fn text<'t>(&self, text: &'t str) -> Cow<'t, str> {
+        let text = self.own_view.as_ref().map_or(Cow::Borrowed(text), |own| own.text(text));
         match &self.redactor {
-            None => Cow::Borrowed(text),
-            Some(redactor) => Cow::Owned(redactor.text(text)),
+            None => text,
+            Some(redactor) => Cow::Owned(redactor.text(&text)),
         }
     }
 
     /// The value of the member `name`, without identifiers that are not visible.
     pub fn value<'v>(&self, name: &str, value: &'v Value) -> DisclosedValue<'v> {
+        let own = self.own_view.as_ref().map(|own| Cow::Owned(own.value(value)));
+        let value = own.unwrap_or(Cow::Borrowed(value));
         DisclosedValue(match &self.redactor {
-            None => Cow::Borrowed(value),
-            Some(redactor) => Cow::Owned(redactor.value(name, value)),
+            None => value,
+            Some(redactor) => Cow::Owned(redactor.value(name, &value)),
         })
     }
 
@@ -260,9 +304,10 @@ impl<'a> Disclosed<'a> {
         has_interactions: bool,
     ) -> Vec<WithheldBody> {
         let mut withheld = Vec::new();
-        if self.purpose.is_none() && !self.is_masked {
+        if self.purpose.is_none() && !self.is_masked && self.own_view.is_none() {
             return withheld;
         }
+        let internal = self.own_view.as_ref().map(|_| WithheldReason::Internal);
         let mut add = |field: &str, reason: Option<WithheldReason>| {
             withheld.extend(reason.map(|reason| WithheldBody { field: field.to_owned(), reason }));
         };
@@ -270,16 +315,19 @@ impl<'a> Disclosed<'a> {
         for section in Section::ALL {
             let is_within = shows_interactions && IN_INTERACTIONS.contains(&section);
             if is_requested(section) || is_within {
-                add(section.as_str(), self.restriction(section));
+                let has_internal =
+                    section == Section::Traits || INTERNAL_SECTIONS.contains(&section);
+                let internal = internal.filter(|_| has_internal);
+                add(section.as_str(), self.restriction(section).or(internal));
             }
         }
         if has_interactions {
-            add("interactions", self.restriction_of_interactions());
+            add("interactions", self.restriction_of_interactions().or(internal));
         }
         if shows_interactions && !self.shows_context() {
             let is_masked = self.is_masked && self.purpose.is_none();
             let reason = if is_masked { WithheldReason::Masked } else { WithheldReason::Purpose };
-            add("context", Some(reason));
+            add("context", internal.or(Some(reason)));
         }
         withheld
     }
@@ -292,8 +340,10 @@ impl<'a> Disclosed<'a> {
         };
         match purpose.sections.get(&section) {
             None => Some(WithheldReason::Purpose),
-            Some(_) if self.names(section).is_none() => Some(WithheldReason::Consent),
-            Some(Names::Listed(_)) => Some(WithheldReason::Purpose),
+            Some(_) if !self.has_consent && section != Section::Consents => {
+                Some(WithheldReason::Consent)
+            }
+            Some(Names::Listed(_) | Names::NotInternal(_)) => Some(WithheldReason::Purpose),
             Some(Names::All) if section == Section::Events && purpose.events != ALL => {
                 Some(WithheldReason::Purpose)
             }
@@ -305,7 +355,7 @@ impl<'a> Disclosed<'a> {
         match &self.purpose?.interactions {
             None => Some(WithheldReason::Purpose),
             Some(_) if !self.has_consent => Some(WithheldReason::Consent),
-            Some(Names::Listed(_)) => Some(WithheldReason::Purpose),
+            Some(Names::Listed(_) | Names::NotInternal(_)) => Some(WithheldReason::Purpose),
             Some(Names::All) => None,
         }
     }

@@ -110,7 +110,8 @@ impl Disclosure {
     pub fn restriction(&self) -> Option<WithheldReason> {
         match &self.purpose {
             Some(_) => Some(WithheldReason::Purpose),
-            None => self.is_masked.then_some(WithheldReason::Masked),
+            None if self.is_masked => Some(WithheldReason::Masked),
+            None => self.is_confined.then_some(WithheldReason::Internal),
         }
     }
 
@@ -178,7 +179,7 @@ impl Disclosure {
         identifiers: impl IntoIterator<Item = &'i str>,
         has_consent: bool,
     ) -> Disclosed<'a> {
-        Disclosed::new(workspace, self.purpose.as_deref(), self.is_masked, has_consent, identifiers)
+        Disclosed::new(workspace, self, has_consent, identifiers)
     }
 }
 

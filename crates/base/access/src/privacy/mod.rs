@@ -19,6 +19,7 @@ mod known;
 mod mask;
 mod measurable;
 pub(crate) mod names;
+mod own_view;
 pub(crate) mod policy;
 pub(crate) mod purpose;
 pub(crate) mod redactor;

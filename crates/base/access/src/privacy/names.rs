@@ -1,5 +1,7 @@
 //! Lists of names in a privacy policy.
 
+use acquaint_profile::reading::is_internal_trait;
+
 /// The names that a purpose includes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Names {
@@ -7,6 +9,8 @@ pub enum Names {
     All,
     /// These names. One with a `*` at the end stands for all that begin with it.
     Listed(Vec<String>),
+    /// Those of these traits that are not internal.
+    NotInternal(Box<Self>),
 }
 
 impl Names {
@@ -27,6 +31,7 @@ impl Names {
     pub fn include(&self, name: &str) -> bool {
         match self {
             Self::All => true,
+            Self::NotInternal(names) => names.include(name) && !is_internal_trait(name),
             Self::Listed(names) => names.iter().any(|listed| match listed.strip_suffix('*') {
                 Some(start) => name.starts_with(start),
                 None => name == listed,

@@ -131,7 +131,9 @@ impl PurposeFile {
         if self.consent.as_deref() == Some("") {
             return Err(format!("invalid consent of purpose `{name}`: expected a name"));
         }
-        Ok(Purpose { name, id, consent: self.consent, sections, interactions, events })
+        let traits = sections.get(&Section::Traits).cloned();
+        let own_traits = traits.map(|names| Names::NotInternal(Box::new(names)));
+        Ok(Purpose { name, id, consent: self.consent, sections, interactions, events, own_traits })
     }
 }
 

@@ -22,6 +22,8 @@ pub struct Purpose {
     pub(super) interactions: Option<Names>,
     /// The same names for the counts of events.
     pub(super) events: Names,
+    /// The traits that a token for one customer sees.
+    pub(super) own_traits: Option<Names>,
 }
 
 impl Purpose {

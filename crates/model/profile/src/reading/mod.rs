@@ -10,6 +10,7 @@
 //! a new [`Edition`] and command version, with a sweep over the stored interactions.
 
 mod aliases;
+mod internal;
 mod opt_outs;
 mod order_entry;
 mod payment;
@@ -23,6 +24,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 pub use aliases::{Aliases, plain_name};
+pub use internal::{InternalPart, is_internal_mark, is_internal_name, is_internal_trait};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
 pub use removal::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT};

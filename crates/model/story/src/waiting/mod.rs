@@ -82,7 +82,7 @@ pub(crate) fn is_request(reading: &Reading<'_>, side: Option<Side>) -> bool {
                 && (step == ContactStep::Message || reading.value(WORDS).is_some())
                 && !has_both_sides(reading)
         }
-        Role::Matter(MatterKind::Ticket, step) if !is_internal(reading) => match step {
+        Role::Matter(MatterKind::Ticket, step) if !reading.is_internal() => match step {
             MatterStep::Updated if reading.has_word(COMMENTS) => {
                 is_of_customer || side.is_none() && reading.is_public()
             }
@@ -115,22 +115,16 @@ fn has_both_sides(reading: &Reading<'_>) -> bool {
 pub(crate) fn is_reply(reading: &Reading<'_>, side: Option<Side>) -> bool {
     let is_employee = side == Some(Side::Agent);
     match reading.role {
+        _ if reading.is_internal() => false,
         Role::Contact(ContactStep::Message) => is_employee,
         Role::Matter(_, MatterStep::Opened) => false,
         Role::Contact(_) => is_employee && reading.value(WORDS).is_some(),
-        Role::Matter(..) if is_internal(reading) => false,
         Role::Matter(..) if reading.has_word(COMMENTS) => {
             is_employee || side.is_none() && !reading.is_public()
         }
         Role::Matter(..) => is_employee && reading.value(WORDS).is_some(),
         _ => false,
     }
-}
-
-/// Whether the customer does not see a step of a ticket.
-pub(crate) fn is_internal(reading: &Reading<'_>) -> bool {
-    reading.value(&["internal", "private"]) == Some(&Value::Bool(true))
-        || reading.value(&["public"]) == Some(&Value::Bool(false))
 }
 
 impl Conversation {

@@ -47,6 +47,12 @@ impl Ingest {
         });
         check(kind, step, named.is_some(), matter)?;
         let Some(matter) = matter else {
+            // The reply would begin a ticket under an id that staff can give to another one.
+            if caller.is_confined() {
+                let message = "cannot reply to the ticket: the customer has none with this `id`; \
+                               nothing is stored";
+                return Err(Error::refused(ErrorCode::InvalidRequest, message));
+            }
             return Ok(report.id);
         };
         draft.time = draft.time.max(Timestamp(matter.updated.0 + 1));

@@ -8,6 +8,7 @@
 //! - Everything is checked before the first interaction is proposed.
 //! - A statement is an interaction with one identifier, so it links nothing.
 
+mod as_customer;
 mod kept_refusals;
 mod matters;
 mod passing;
@@ -87,6 +88,9 @@ impl Ingest {
         key: ProfileKey,
         request: &StatementRequest,
     ) -> Result<StatedBody, Error> {
+        let own = caller.is_confined().then(|| as_customer::spoken_by_customer(request));
+        let own = own.transpose()?;
+        let request = own.as_ref().unwrap_or(request);
         let workspace = self.local.workspace(caller.workspace)?;
         let mut permit =
             self.admission.admit(caller, &workspace, 1, &IngestOptions::default()).await?;

@@ -33,10 +33,8 @@ impl OwnAccounts {
         view: &ProfileView,
         folded: &Folded,
     ) -> Result<Self, Error> {
-        // An account has the traits, the names and the matters of other customers.
-        let is_confined = context.disclosure.is_confined();
-        if is_confined || !disclosed.shows_all(Section::Groups) {
-            let reason = match !is_confined && context.disclosure.shows_data(&[Data::Groups]) {
+        if !disclosed.shows_all(Section::Groups) {
+            let reason = match context.disclosure.shows_data(&[Data::Groups]) {
                 true => WithheldReason::Consent,
                 false => WithheldReason::Purpose,
             };

@@ -7,9 +7,10 @@
 use std::sync::Arc;
 
 use acquaint_access::Caller;
+use acquaint_api::profiles::KeyLink;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
-use acquaint_identity::{KeyId, Lookup, ProfileView, Trust};
+use acquaint_identity::{KeyId, Lookup, ProfileView};
 
 use crate::{Query, ReadContext};
 
@@ -52,9 +53,9 @@ impl ReadContext<'_> {
         if others.all(|member| self.is_device(member.rank)) {
             return Ok(());
         }
-        // Only servers join two identifiers that servers have sent, except for devices.
+        // A browser can pass to another person while the token lives, even a proved one.
         let row = self.vertex_row(own)?;
-        if row.trust() == Trust::Server && !self.is_device(row.rank) {
+        if !self.is_device(row.rank) && self.link(own, view)? > KeyLink::Claimed {
             return Ok(());
         }
         let message = "nothing proves that the identifier of the token belongs to its profile: \

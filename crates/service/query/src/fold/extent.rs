@@ -92,6 +92,17 @@ pub(crate) fn extent(namespaces: &Namespaces, profile: &ProfileView) -> Vec<Part
     parts
 }
 
+/// A profile without its days on shared identifiers, on which a partner can have used them too.
+pub fn certain(mut view: ProfileView) -> ProfileView {
+    for member in &mut view.members {
+        if matches!(member.scope, Scope::Days(_)) {
+            member.scope = Scope::Strands;
+        }
+    }
+    view.strands.retain(|part| part.scope == Scope::All);
+    view
+}
+
 /// The days in a scope. None if it is unlimited.
 fn days(scope: &Scope) -> Option<Vec<RangeInclusive<Day>>> {
     let (ranges, inside) = match scope {

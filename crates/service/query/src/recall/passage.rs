@@ -50,7 +50,7 @@ pub(super) fn passage(
         channel: channel_of(report.role, &report.name, &report.channel).as_str().to_owned(),
         source: report.sender.source,
         claimed: report.sender.public,
-        internal: report.is_internal || report.role == Role::Note,
+        internal: report.is_internal,
         speaker: speaker.map(|side| render::story::side(Some(side))),
         agent: report.agent.filter(|_| speaker != Some(Side::Customer)),
         conversation: conversation.or(ticket),

@@ -4,8 +4,9 @@
 //! value comes from all data of the customer, and is left out unless the caller may read this data.
 
 use acquaint_access::{Disclosed, Disclosure};
+use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::experience::{
-    BadExperienceBody, CountBody, CustomerMeasuresBody, EmotionBody, LastScoreBody,
+    BadExperienceBody, COMPUTED_FIELD, CountBody, CustomerMeasuresBody, EmotionBody, LastScoreBody,
     LifetimeValueBody, PointsBody, PointsReasonBody, StageBody,
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
@@ -17,6 +18,7 @@ use acquaint_profile::Timestamp;
 use super::accounts::OwnAccounts;
 use super::computed::Wanted;
 use super::evaluated::ExperienceJson;
+use crate::options::ComputedFields;
 use crate::story::WholeStory;
 use crate::{Depth, ExperienceFields, Folded, LookupOptions, Past, ReadContext};
 
@@ -39,6 +41,11 @@ impl ExperienceJson {
         let (mut json, asked) = (Self::default(), options.experience);
         // They describe a customer, and a part of the messages would describe one wrongly.
         if context.is_own_only(view) {
+            return Ok((json, None));
+        }
+        // They are the judgements of the business, and rest on internal data too.
+        if context.disclosure.is_confined() {
+            json.withhold_all(asked);
             return Ok((json, None));
         }
         let wanted = Wanted::of(context, disclosed, asked.computed, &options.computed_names)?;
@@ -67,6 +74,21 @@ impl ExperienceJson {
         let Some((past, customer)) = past.as_ref().zip(customer) else { return Ok((json, None)) };
         json.evaluate(context, disclosed, asked, &customer, at);
         Ok((json, options.story.then(|| context.whole_story(past, customer, folded)).flatten()))
+    }
+
+    fn withhold_all(&mut self, asked: ExperienceFields) {
+        for (field, is_asked) in [
+            (COMPUTED_FIELD, asked.computed != ComputedFields::None),
+            // An account has the traits, the names and the matters of other customers.
+            (ACCOUNTS_FIELD, asked.accounts),
+            ("segments", asked.segments),
+            ("measures", asked.measures),
+            ("stage", asked.stage),
+            ("emotion", asked.emotion),
+        ] {
+            let reason = WithheldReason::Internal;
+            self.withheld.extend(is_asked.then(|| WithheldBody { field: field.into(), reason }));
+        }
     }
 
     fn note_withheld(

@@ -151,9 +151,11 @@ impl ReadContext<'_> {
     ) -> Result<Told, Error> {
         let shows_all = self.disclosure.shows_data(&[Data::Interactions]);
         // The end of a mark would tell of a hidden decision. Single shelves go to other readers,
-        // such as the members of an account.
-        let may_mark =
-            shows_all && self.disclosure.shows_consents() && !matches!(depth, Depth::Shelf(_));
+        // such as the members of an account. Only staff review a mark.
+        let may_mark = shows_all
+            && !self.disclosure.is_confined()
+            && self.disclosure.shows_consents()
+            && !matches!(depth, Depth::Shelf(_));
         if may_mark && story.open_opt_outs(&folded.profile).next().is_some() {
             let remarks = Depth::Shelf(Shelf::Remarks);
             let (notes, _) = self.reports(view, folded, disclosed, remarks)?;

@@ -16,7 +16,7 @@ use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
 use acquaint_query::Part;
 use acquaint_query::astray;
 use acquaint_query::timeline::Merge;
-use acquaint_query::{Claimants, ReadContext, Steps, TimelineOptions};
+use acquaint_query::{Claimants, ReadContext, Steps, TimelineOptions, certain};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{KeyRange, Order, Read, Slot, SlotMap};
@@ -165,17 +165,6 @@ impl Person {
             for_each_row(context, &strands, &mut add)
         })
     }
-}
-
-/// A profile without its days on shared identifiers.
-fn certain(mut view: ProfileView) -> ProfileView {
-    for member in &mut view.members {
-        if matches!(member.scope, Scope::Days(_)) {
-            member.scope = Scope::Strands;
-        }
-    }
-    view.strands.retain(|part| part.scope == Scope::All);
-    view
 }
 
 /// The identifiers in a fact.

@@ -35,7 +35,7 @@ const LISTED: [&str; 13] = [
 const UNDOCUMENTED: [&str; 2] =
     ["GET /v1/preference-center", "GET /v1/spaces/x/collections/users/profiles/{key}/traits"];
 
-fn identify(user: &str, email: &str) -> Value {
+pub(crate) fn identify(user: &str, email: &str) -> Value {
     json!({"type": "identify", "userId": user, "traits": {"name": user, "email": email}})
 }
 
@@ -60,25 +60,25 @@ async fn shop() -> Surface {
     surface
 }
 
-async fn exchange(surface: &Surface, parent: &str, body: Value) -> Answer {
+pub(crate) async fn exchange(surface: &Surface, parent: &str, body: Value) -> Answer {
     surface.ask("POST /v1/customer-tokens", parent, body.to_string()).await
 }
 
-fn bearer(created: &Answer) -> String {
+pub(crate) fn bearer(created: &Answer) -> String {
     assert_eq!(created.status, 201, "{created:?}");
     format!("Bearer {}", created.json()["token"].as_str().unwrap())
 }
 
-async fn token_for(surface: &Surface, customer: &str) -> String {
+pub(crate) async fn token_for(surface: &Surface, customer: &str) -> String {
     let body = json!({"customer": customer, "scopes": ["profiles:read", "ingest"]});
     bearer(&exchange(surface, TOKEN, body).await)
 }
 
-async fn read(surface: &Surface, token: &str, path: &str) -> Answer {
+pub(crate) async fn read(surface: &Surface, token: &str, path: &str) -> Answer {
     surface.ask(&format!("GET /v1/profiles/{path}"), token, "").await
 }
 
-async fn call(surface: &Surface, token: &str, name: &str, arguments: Value) -> Value {
+pub(crate) async fn call(surface: &Surface, token: &str, name: &str, arguments: Value) -> Value {
     let params = json!({"name": name, "arguments": arguments});
     request(surface, token, "tools/call", params).await.json()["result"].take()
 }
@@ -89,7 +89,7 @@ async fn ask(surface: &Surface, token: &str, route: &str, key: &str) -> Answer {
     let line =
         Vec::from_iter(route.split('/').map(|part| if part.starts_with('{') { "x" } else { part }));
     let body = match () {
-        () if route.ends_with("/statements") => json!({"event": "Note Added"}),
+        () if route.ends_with("/statements") => json!({"event": "Message Received"}),
         () if route.contains("/consents/") => json!({"granted": false}),
         () if route.contains("/preferences/") => json!({"value": 1}),
         () => json!({"batch": [], "userId": "bob", "event": "Seen"}),
@@ -192,7 +192,10 @@ async fn tools_need_no_customer_and_refuse_another() {
         ("customer_timeline", json!({"show": "orders"})),
         ("what_changed", json!({"since": "2026-01-01T00:00:00Z"})),
         ("set_preference", json!({"topic": "size", "value": "m"})),
-        ("record_interaction", json!({"event": "Note Added", "channel": "chat", "text": "Hi"})),
+        (
+            "record_interaction",
+            json!({"event": "Message Received", "channel": "chat", "text": "Hi"}),
+        ),
         ("record_opt_out", json!({"purpose": "ads"})),
     ] {
         for (customer, is_error) in [
@@ -249,8 +252,15 @@ async fn a_claim_or_a_dictated_id_leads_to_no_other_customer() {
 
     let (token, id) = (token_for(&surface, "user_id:ada").await, "ticket-with-a-long-id");
     surface.batch(BASIC, &[track("bob", "Ticket Opened", json!({"ticket_id": id}))]).await;
-    let arguments = json!({"event": "Ticket Opened", "channel": "chat", "text": "Mine", "id": id});
-    assert_eq!(call(&surface, &token, "record_interaction", arguments).await["isError"], false);
+    let mut arguments =
+        json!({"event": "Ticket Opened", "channel": "chat", "text": "Mine", "id": id});
+    assert_eq!(
+        call(&surface, &token, "record_interaction", arguments.clone()).await["isError"],
+        true
+    );
+    // An agent of the staff can be told such an id too.
+    arguments["customer"] = "user_id:ada".into();
+    assert_eq!(call(&surface, TOKEN, "record_interaction", arguments).await["isError"], false);
     let properties = json!({"ticket_id": id, "from": "agent", "text": "For Bob"});
     let reply = json!({"type": "track", "event": "Ticket Replied", "properties": properties, "timestamp": ago(-60)});
     surface.batch(BASIC, &[reply]).await;

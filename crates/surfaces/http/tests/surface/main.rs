@@ -13,6 +13,7 @@ mod cluster;
 mod console;
 mod console_import;
 mod customer_tokens;
+mod customer_view;
 mod disclosure;
 mod document;
 mod duplicates;

@@ -38,6 +38,9 @@ static OWN_TOOLS: LazyLock<Vec<Tool>> = LazyLock::new(|| {
         let schema = Arc::make_mut(&mut tool.input_schema);
         schema.get_mut("properties")?.as_object_mut()?.remove(CUSTOMER)?;
         schema.get_mut("required")?.as_array_mut()?.retain(|name| name != CUSTOMER);
+        if tool.name == "record_interaction" {
+            write::limit_to_own_words(&mut tool)?;
+        }
         Some(tool)
     };
     TOOLS.iter().cloned().filter_map(without_customer).collect()

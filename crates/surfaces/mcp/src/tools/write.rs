@@ -3,6 +3,9 @@
 //! An unknown customer is an error, unless the agent says that it is a new one: most are typing
 //! errors.
 
+use std::sync::Arc;
+
+use acquaint_api::keys::customer_tokens::OWN_WORDS_EVENTS;
 use acquaint_api::profiles::{
     ConsentRequest, PreferenceRequest, ProfileQuery, StatedBody, StatementRequest,
 };
@@ -10,6 +13,7 @@ use acquaint_api::{ReadOptions, Service};
 use acquaint_context::{
     clean, consent_statement, fence, is_same_name, preference_statement, statement,
 };
+use rmcp::model::Tool;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -59,6 +63,19 @@ pub(super) struct Interaction {
     sentiment: Option<f64>,
     #[serde(default)]
     create: bool,
+}
+
+/// Describes `record_interaction` as a token for one customer can use it.
+pub(super) fn limit_to_own_words(tool: &mut Tool) -> Option<()> {
+    let description = "Stores what the customer says, for the staff: a message, a request as a \
+        ticket, a reply in a ticket, or feedback. It cannot promise, approve or close anything.";
+    tool.description = Some(description.into());
+    let arguments = Arc::make_mut(&mut tool.input_schema).get_mut("properties")?.as_object_mut()?;
+    arguments.retain(|name, _| !matches!(name.as_str(), "due" | "sentiment"));
+    arguments["event"] = json!({"type": "string", "enum": OWN_WORDS_EVENTS});
+    arguments["text"]["description"] = "The customer's own words".into();
+    arguments["id"]["description"] = "Only for Ticket Replied: the id of the ticket".into();
+    Some(())
 }
 
 pub(super) async fn interaction<S: Service>(
