@@ -236,14 +236,3 @@ fn inspected_values() {
     let target = Target::new("inspected values", corpus, 2_000).bytes_max(BYTES_MAX);
     target.test(is_described);
 }
-
-#[test]
-fn manifests() {
-    let directory = tempfile::tempdir().expect("a directory can be made");
-    drop(crate::Store::open(&crate::StoreOptions::new(directory.path())).expect("a store opens"));
-    let files = fs::read_dir(directory.path().join("db")).expect("the store has files").flatten();
-    let manifests = files.filter(|file| file.file_name().to_string_lossy().starts_with("MANIFEST"));
-    let corpus = manifests.map(|file| fs::read(file.path()).expect("readable"));
-    Target::new("manifests", corpus, 5_000)
-        .test(|input| !crate::store::torn_manifest::has_damaged_header(input));
-}

@@ -200,10 +200,11 @@ fn a_write_ahead_log_that_lost_what_was_synced_is_not_passed_over() {
         let mut bytes = fs::read(&log).unwrap();
         let place = bytes.len() / part;
         bytes[place] ^= 0x55;
-        fs::write(&log, bytes).unwrap();
+        fs::write(&log, &bytes).unwrap();
         for _ in 0..2 {
             let error = open_error(dir.path());
             assert!(matches!(error, Error::Corrupt { .. }), "{error}");
+            assert_eq!(fs::read(&log).unwrap(), bytes, "what follows the damage stays");
         }
     }
 }
@@ -245,8 +246,10 @@ fn store_with_torn_manifest(earlier_flushes: u64) -> (tempfile::TempDir, PathBuf
         copy();
         let manifest = db_file(crashed.path(), |name| name.starts_with("MANIFEST"));
         let torn_at = (fs::read(&manifest).unwrap().len() + 1).next_multiple_of(SECTOR_BYTES);
+        let marker = fs::read(crashed.path().join("db/SYNCED")).unwrap();
         store.flush().unwrap();
         copy();
+        fs::write(crashed.path().join("db/SYNCED"), marker).unwrap();
         let mut bytes = fs::read(&manifest).unwrap();
         if index > earlier_flushes && torn_at < bytes.len() {
             bytes[torn_at..].fill(0);

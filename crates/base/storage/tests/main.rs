@@ -21,6 +21,7 @@ mod inspect;
 mod interactions;
 mod keys;
 mod log;
+mod manifest;
 mod memory_only;
 mod model;
 mod remote;

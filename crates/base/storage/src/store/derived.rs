@@ -10,6 +10,7 @@ use rocksdb::{Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, Wr
 
 use super::damage::is_corruption;
 use super::engine::{database_options, table_options};
+use super::manifest_marker::{CheckedManifest, ManifestMarker};
 use super::open_databases::OpenDatabase;
 use crate::{Error, FileScrub, ScrubStep};
 
@@ -24,6 +25,8 @@ const WRITE_BUFFER_BYTES_MAX: usize = 8 << 20;
 pub struct DerivedStore {
     db: DB,
     path: PathBuf,
+    /// It follows `db`, whose closing can extend the manifest.
+    _manifest_marker: ManifestMarker,
     _open: OpenDatabase,
 }
 
@@ -46,10 +49,15 @@ impl DerivedStore {
         options.set_write_buffer_size(buffer_bytes);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_max_open_files(OPEN_FILES_MAX);
+        CheckedManifest::read(path, path).map_err(|error| match error {
+            Error::Corrupt { path, message } => Error::Derived { path, is_damaged: true, message },
+            error => error,
+        })?;
         // Only a named family has a handle, which the scrub needs.
         let db = DB::open_cf_with_opts(&options, path, [("default", options.clone())])
             .map_err(|error| failed(path, error))?;
-        Ok(Self { db, path: path.to_owned(), _open: open })
+        let marker = ManifestMarker::start(path, true)?;
+        Ok(Self { db, path: path.to_owned(), _manifest_marker: marker, _open: open })
     }
 
     /// The present state.

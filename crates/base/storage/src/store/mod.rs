@@ -26,6 +26,7 @@ pub(crate) mod footprint;
 pub(crate) mod format_marker;
 pub(crate) mod held_view;
 mod hosting;
+mod manifest_marker;
 pub(crate) mod open_databases;
 mod opening;
 mod options;
@@ -37,7 +38,7 @@ pub(crate) mod row_cache;
 pub(crate) mod scrub;
 mod shrink;
 mod statistics;
-pub(crate) mod torn_manifest;
+mod torn_manifest;
 mod upgrade;
 mod verification;
 mod view;
@@ -74,6 +75,7 @@ use self::{
     disk_space::DiskSpaceGuard,
     engine::{FAMILIES, LOG, META, family},
     footprint::Changes,
+    manifest_marker::ManifestMarker,
     open_databases::OpenDatabase,
     opening::recover_db,
     replacement::Replacements,
@@ -118,6 +120,8 @@ struct Inner {
     disk_space: DiskSpaceGuard,
     /// `None` if the store is read-only.
     sync_marker: Option<WalSyncMarker>,
+    /// `None` if the store is read-only. It follows `db`, whose closing can extend the manifest.
+    manifest_marker: Option<ManifestMarker>,
     stopped: OnceLock<String>,
     damage: Arc<Damage>,
     /// Whether RocksDB begins compactions by itself.
@@ -157,13 +161,13 @@ impl Store {
         let damage = Arc::new(Damage::open(path, options.read_only));
         let compacts = options.compacts && damage.cause().is_none();
         let db = recover_db(options, &database, &cache, compacts)?;
-        let sync_marker = match options.read_only {
-            true => None,
-            false => Some(WalSyncMarker::open(path)?),
-        };
-        if let Some(marker) = &sync_marker {
-            marker.check(path, db.latest_sequence_number())?;
+        let writes = !options.read_only;
+        if writes {
+            wal_sync_marker::check(path, db.latest_sequence_number())?;
         }
+        let sync_marker = writes.then(|| WalSyncMarker::open(path)).transpose()?;
+        let manifest_marker =
+            writes.then(|| ManifestMarker::start(db.path(), options.sync)).transpose()?;
         let disk_space = DiskSpaceGuard::start(
             path.clone(),
             options.disk_space_probe.clone(),
@@ -180,6 +184,7 @@ impl Store {
             row_cache: RowCache::new(rows_bytes)?,
             disk_space,
             sync_marker,
+            manifest_marker,
             stopped: OnceLock::new(),
             damage,
             compacts: AtomicBool::new(compacts),
@@ -338,6 +343,7 @@ impl Store {
             return Err(self.stop(FLUSH, INJECTED_FAILURE.to_owned()));
         }
         self.flush_families()?;
+        self.inner.manifest_marker.iter().for_each(ManifestMarker::raise);
         self.db()
             .flush_wal(self.inner.sync)
             .map_err(|error| self.stop("sync the write-ahead log", error.into_string()))

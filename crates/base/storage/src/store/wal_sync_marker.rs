@@ -9,7 +9,7 @@
 //!   therefore needs no sync of its own. A marker with a wrong checksum counts as missing.
 //! - The position only increases.
 
-use std::fs::{File, OpenOptions};
+use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
@@ -35,34 +35,9 @@ impl WalSyncMarker {
     /// Opens the marker of a data directory, or creates it.
     pub(crate) fn open(data_dir: &Path) -> Result<Self, Error> {
         let path = data_dir.join(FILE);
-        let file = OpenOptions::new()
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .open(&path)
-            .map_err(Error::io("open", &path))?;
-        let mut bytes = [0; BYTES];
-        let sequence = match file.read_exact_at(&mut bytes, 0) {
-            Ok(()) => decode(bytes).unwrap_or(0),
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => 0,
-            Err(error) => return Err(Error::io("read", &path)(error)),
-        };
-        Ok(Self { path, file, sequence: Mutex::new(sequence) })
-    }
-
-    /// Returns an error if the write-ahead log ends at `last` although a later write was synced.
-    pub(crate) fn check(&self, data_dir: &Path, last: u64) -> Result<(), Error> {
-        let synced = *self.sequence.lock();
-        if last >= synced {
-            return Ok(());
-        }
-        Err(Error::Corrupt {
-            path: data_dir.to_owned(),
-            message: format!(
-                "the write-ahead log ends at write {last}, but write {synced} was synced"
-            ),
-        })
+        let file = OpenOptions::new().write(true).create(true).truncate(false).open(&path);
+        let file = file.map_err(Error::io("open", &path))?;
+        Ok(Self { sequence: Mutex::new(read(&path)?), path, file })
     }
 
     /// Records that all writes up to `sequence` are synced.
@@ -78,6 +53,27 @@ impl WalSyncMarker {
     /// The path of the file, for error messages.
     pub(crate) fn path(&self) -> &Path {
         &self.path
+    }
+}
+
+/// Returns an error if the write-ahead log ends at `last` although a later write was synced.
+pub(super) fn check(data_dir: &Path, last: u64) -> Result<(), Error> {
+    let synced = read(&data_dir.join(FILE))?;
+    if last >= synced {
+        return Ok(());
+    }
+    Err(Error::Corrupt {
+        path: data_dir.to_owned(),
+        message: format!("the write-ahead log ends at write {last}, but write {synced} was synced"),
+    })
+}
+
+/// The position in a marker, or 0 if it is missing.
+fn read(path: &Path) -> Result<u64, Error> {
+    match fs::read(path) {
+        Ok(bytes) => Ok(bytes.first_chunk().copied().and_then(decode).unwrap_or(0)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(0),
+        Err(error) => Err(Error::io("read", path)(error)),
     }
 }
 
@@ -105,13 +101,13 @@ mod tests {
     fn it_grows_and_reads_back() {
         let dir = tempfile::tempdir().unwrap();
         let mark = WalSyncMarker::open(dir.path()).unwrap();
-        mark.check(dir.path(), 0).unwrap();
+        check(dir.path(), 0).unwrap();
         for sequence in [7, 300, 5] {
             mark.raise(sequence).unwrap();
         }
-        let mark = WalSyncMarker::open(dir.path()).unwrap();
-        mark.check(dir.path(), 300).unwrap();
-        let error = mark.check(dir.path(), 299).unwrap_err();
+        WalSyncMarker::open(dir.path()).unwrap().raise(8).unwrap();
+        check(dir.path(), 300).unwrap();
+        let error = check(dir.path(), 299).unwrap_err();
         assert!(matches!(error, Error::Corrupt { .. }), "{error}");
     }
 
@@ -123,8 +119,8 @@ mod tests {
         let mut bytes = std::fs::read(&path).unwrap();
         bytes[6] ^= 1;
         std::fs::write(&path, &bytes).unwrap();
-        WalSyncMarker::open(dir.path()).unwrap().check(dir.path(), 0).unwrap();
+        check(dir.path(), 0).unwrap();
         std::fs::write(&path, &bytes[..5]).unwrap();
-        WalSyncMarker::open(dir.path()).unwrap().check(dir.path(), 0).unwrap();
+        check(dir.path(), 0).unwrap();
     }
 }
