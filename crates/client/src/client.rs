@@ -1,7 +1,7 @@
 //! A connection to one node, and the calls that only an HTTP client has.
 //!
-//! - The client never retries. A caller decides with [`ClientError::is_retryable`]. Sending
-//!   messages again is safe if they have ids, by which the node recognizes them.
+//! - The client retries only statements. Otherwise a caller decides with
+//!   [`ClientError::is_retryable`]. Sending messages again is safe if they have ids and times.
 //! - An `https` address needs a certificate of the node that the operating system trusts, or
 //!   [`ClientCertificates`].
 

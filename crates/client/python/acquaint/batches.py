@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Iterable, Iterator, Mapping
+from datetime import datetime, timezone
 from typing import Any, Callable
 
 from .error import AcquaintError
@@ -62,6 +63,7 @@ class BatchCalls:
         Each has a verdict, and a rejected one raises no error. The position includes them all.
         """
         complete = [_complete(message) for message in messages]
+        began = datetime.now(timezone.utc)
         verdicts: list[Verdict] = []
         position = ""
         # A value that is not JSON raises its error before the first request.
@@ -71,7 +73,7 @@ class BatchCalls:
             try:
                 sent = self._request("POST", "/v1/batch", query, body, self._write_authorization)
             except AcquaintError as error:
-                error.unsent = complete[len(verdicts) :]
+                error.unsent = [_dated(message, began) for message in complete[len(verdicts) :]]
                 raise
             verdicts += sent["verdicts"]
             position = sent["position"]
@@ -85,6 +87,14 @@ def _complete(message: Mapping[str, Any]) -> dict[str, Any]:
         "timestamp": moment(message.get("timestamp")),
     }
     return {name: value for name, value in complete.items() if value is not None}
+
+
+def _dated(message: dict[str, Any], began: datetime) -> dict[str, Any]:
+    """A grant that is sent again later keeps its time, so that it lifts no opt-out since."""
+    properties = message.get("properties")
+    is_grant = isinstance(properties, Mapping) and properties.get("granted") is True
+    is_banner = str(message.get("event")).startswith("Segment Consent Preference")
+    return {"timestamp": moment(began), **message} if is_grant or is_banner else message
 
 
 def _split(texts: list[bytes]) -> Iterator[list[bytes]]:

@@ -7,6 +7,7 @@ import copy
 import json
 import random
 import time
+import uuid
 from http.client import HTTPException
 from typing import Any, Iterable, Literal, Optional, Union, cast
 from urllib.parse import urlencode
@@ -65,8 +66,8 @@ class Client(
       the token does.
     - `timeout` is in seconds and applies to each attempt.
     - `retries` is the number of attempts after the first one. The client repeats a request only
-      if the node was unreachable or overloaded. Repeating a write is safe: a message has an id
-      and counts once, and a preference or a consent replaces itself. `record` and `close_matter`
+      if the node was unreachable or overloaded. All attempts of a message, a preference or a
+      consent are one write, which replaces nothing that was stated meanwhile. `record` and `close_matter`
       are repeated only after the status 429, which stores nothing.
     - `cache_bytes` limits the responses that are kept with their `ETag`. Each read asks the node,
       which sends no body if the kept one is current.
@@ -417,7 +418,12 @@ class Client(
         if body is not None:
             body = body if isinstance(body, bytes) else to_json(body)
             headers["Content-Type"] = "application/json"
+        if method != "GET":
+            headers["Idempotency-Key"] = str(uuid.uuid4())
+        began = time.monotonic()
         for attempt in range(self._retries + 1):
+            if attempt and method != "GET":
+                headers["Acquaint-Retry-Ms"] = str(int((time.monotonic() - began) * 1000) + 1)
             wanted: Optional[str] = None
             try:
                 response = self._exchange(method, target, headers, body)

@@ -69,6 +69,22 @@ class Retries(unittest.TestCase):
         self.assertEqual(first[2]["Authorization"], "Basic a2V5Og==")
         self.assertEqual(self.pauses(), [3])
 
+    def test_all_attempts_of_a_grant_are_one_statement(self) -> None:
+        self.answers = [None, (503, {}, UNAVAILABLE), (200, {}, {}), (200, {}, {})]
+        for _ in range(2):
+            self.client.set_consent("user_id:ada", "ads", True)
+        keys = [request[2]["Idempotency-Key"] for request in self.requests]
+        self.assertEqual([key == keys[0] for key in keys], [True, True, True, False])
+        ages = [int(request[2].get("Acquaint-Retry-Ms", 0)) for request in self.requests]
+        self.assertEqual([age > 0 for age in ages], [False, True, True, False])
+
+    def test_an_unsent_grant_keeps_the_time_of_its_call(self) -> None:
+        self.answers = [(507, {}, UNAVAILABLE)]
+        event = {"type": "track", "userId": "ada", "event": "Consent Updated"}
+        with self.assertRaises(AcquaintError) as raised:
+            self.client.batch({**event, "properties": {"granted": one}} for one in (True, False))
+        self.assertEqual(["timestamp" in one for one in raised.exception.unsent], [True, False])
+
     def test_a_long_pause_is_bounded(self):
         self.answers = [(429, {"Retry-After": 86400}, UNAVAILABLE), (200, {}, {"pending": False})]
         self.client.lookup("user_id:ada")

@@ -2,6 +2,7 @@
 
 mod keys;
 pub(crate) mod personalization;
+mod statements;
 mod tallies;
 
 use acquaint_api::audit::AuditQuery;
@@ -18,9 +19,8 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
     HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
-    TraitHistoryQuery,
+    RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, SubjectQuery,
+    TimelinePage, TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
@@ -40,16 +40,6 @@ impl Client {
     ) -> Result<Report, ClientError> {
         let request = self.batch(messages);
         self.read(request).await
-    }
-
-    /// Stores a statement about the customer with this key.
-    pub async fn state(
-        &self,
-        key: &str,
-        statement: &StatementRequest,
-    ) -> Result<StatedBody, ClientError> {
-        let request = self.authorized(Method::POST, &["v1", "profiles", key, "statements"]);
-        self.read(request.json(statement)).await
     }
 
     /// Returns the sources with their messages by verdict, reason and note.

@@ -85,9 +85,9 @@ const CLOSING_EVENTS = new Map<MatterKind, string>([
 /**
  * A client of one node.
  *
- * It repeats a request only if the node was unreachable or overloaded. Repeating a write is safe: a
- * message has an id and counts once, and a preference or a consent replaces itself. `record` and
- * `closeMatter` are repeated only after the status 429, which stores nothing.
+ * It repeats a request only if the node was unreachable or overloaded. All attempts of a message,
+ * a preference or a consent are one write, which replaces nothing that was stated meanwhile.
+ * `record` and `closeMatter` are repeated only after the status 429, which stores nothing.
  */
 export class Client extends ExperienceCalls {
   readonly #transport: Transport;
@@ -393,6 +393,7 @@ export class Client extends ExperienceCalls {
     const complete = Array.from(messages, (message) => {
       return { ...message, messageId: message.messageId ?? crypto.randomUUID() };
     });
+    const began = new Date();
     const all: TrackingAnswer = { success: true, verdicts: [], position: "" };
     try {
       for (const batch of batches(complete)) {
@@ -403,7 +404,8 @@ export class Client extends ExperienceCalls {
         all.position = sent.position;
       }
     } catch (error) {
-      if (error instanceof AcquaintError) error.unsent = complete.slice(all.verdicts.length);
+      const unsent = complete.slice(all.verdicts.length);
+      if (error instanceof AcquaintError) error.unsent = unsent.map((one) => dated(one, began));
       throw error;
     }
     return all;
@@ -420,6 +422,14 @@ export class Client extends ExperienceCalls {
   #request<T>(method: string, path: string, call: Call): Promise<T> {
     return this.#transport.request(method, path, call);
   }
+}
+
+/** A grant that is sent again later keeps its time, so that it lifts no opt-out since. */
+function dated(message: AnyMessage, began: Date): AnyMessage {
+  const { event, properties } = message as Partial<TrackMessage>;
+  const isGrant = properties?.["granted"] === true;
+  const isBanner = String(event).startsWith("Segment Consent Preference");
+  return isGrant || isBanner ? { ...message, timestamp: message.timestamp ?? began } : message;
 }
 
 function profile(...segments: string[]): string {

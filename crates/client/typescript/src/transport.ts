@@ -87,7 +87,12 @@ export class Transport {
       headers["Content-Type"] = "application/json";
       init.body = toJson(body);
     }
+    if (method !== "GET") headers["Idempotency-Key"] = crypto.randomUUID();
+    const began = performance.now();
     for (let attempt = 0; ; attempt += 1) {
+      if (attempt && method !== "GET") {
+        headers["Acquaint-Retry-Ms"] = String(Math.ceil(performance.now() - began));
+      }
       call.signal?.throwIfAborted();
       const answer = await this.#attempt(url, init, call);
       call.signal?.throwIfAborted();

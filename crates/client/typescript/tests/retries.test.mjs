@@ -70,6 +70,24 @@ test("a note that may be stored is not repeated", async () => {
   assert.equal(requests.length, 2);
 });
 
+test("all attempts of a grant are one statement", async () => {
+  answers = [null, [503, { "Retry-After": "0" }, UNAVAILABLE], [200, {}, {}], [200, {}, {}]];
+  await client.setConsent("user_id:ada", "ads", true);
+  await client.setConsent("user_id:ada", "ads", true);
+  const keys = requests.map(({ headers }) => headers["idempotency-key"]);
+  assert.deepEqual(keys.map((key) => key === keys[0]), [true, true, true, false]);
+  const ages = requests.map(({ headers }) => headers["acquaint-retry-ms"] > 0);
+  assert.deepEqual(ages, [false, true, true, false]);
+});
+
+test("an unsent grant keeps the time of its call", async () => {
+  answers = [[507, {}, UNAVAILABLE]];
+  const event = { type: "track", userId: "ada", event: "Consent Updated" };
+  const messages = [true, false].map((granted) => ({ ...event, properties: { granted } }));
+  const { unsent } = await client.batch(messages).catch((error) => error);
+  assert.deepEqual(unsent.map((one) => "timestamp" in one), [true, false]);
+});
+
 test("a long pause is bounded", async (context) => {
   const pauses = skipPauses(context, 20_000);
   answers = [[429, { "Retry-After": "86400" }, UNAVAILABLE], [200, {}, { pending: false }]];

@@ -165,7 +165,7 @@ impl Ingest {
         let workspace = self.local.workspace(caller.workspace)?;
         let mut permit = self.admission.admit(caller, &workspace, messages.len(), options).await?;
         let source = options.source.as_deref().unwrap_or(&caller.source);
-        let delivery = Delivery::new(options.idempotency_key.as_deref());
+        let delivery = Delivery::of(&options.attempt);
         let normalizer = Normalizer {
             workspace: &workspace,
             source: stored_source(source),

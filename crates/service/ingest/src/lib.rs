@@ -36,5 +36,5 @@ pub use annotations::Occasion;
 pub use batcher::gather::ingest;
 pub use ingest::{Ingest, Messages, stored_source};
 pub use legacy::SourceTrust;
-pub use options::{Ack, IngestOptions};
+pub use options::{Ack, Attempt, IngestOptions};
 pub use statements::{Reach, stored_copies};

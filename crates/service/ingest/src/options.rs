@@ -14,6 +14,21 @@ pub enum Ack {
     Durable,
 }
 
+/// What a request says about the call that it is an attempt of.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Attempt {
+    /// A text that the sender repeats when it retries the request. Without it, statements and
+    /// messages without an id count again in a retry.
+    pub idempotency_key: Option<String>,
+    /// The milliseconds since the first attempt. They date a write without a time of its own.
+    pub retry_ms: u32,
+}
+
+impl Attempt {
+    /// A request that is not repeated.
+    pub const FIRST: Self = Self { idempotency_key: None, retry_ms: 0 };
+}
+
 /// Options of an ingest request.
 #[derive(Clone, Debug, Default)]
 pub struct IngestOptions {
@@ -23,9 +38,8 @@ pub struct IngestOptions {
     pub source: Option<String>,
     /// The run whose mark the messages get, if [`marks_imports`](crate::Ingest::marks_imports).
     pub import_run: Option<ImportRun>,
-    /// A text that the sender repeats when it retries the request. Without it, messages without an
-    /// id count again in a retry.
-    pub idempotency_key: Option<String>,
+    /// The call of the sender that this request belongs to.
+    pub attempt: Attempt,
     /// The size of the JSON that the iterator of the messages keeps in memory. It counts against
     /// the share of the workspace.
     pub text_bytes: usize,

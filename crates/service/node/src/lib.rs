@@ -40,7 +40,7 @@ pub use acquaint_config::Config;
 pub use acquaint_connector as connector;
 pub use acquaint_consensus::NodeId;
 pub use acquaint_error::Error;
-pub use acquaint_ingest::{Ack, IngestOptions};
+pub use acquaint_ingest::{Ack, Attempt, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{

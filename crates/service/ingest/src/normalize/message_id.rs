@@ -10,9 +10,19 @@ use acquaint_api::tracking::Message;
 use acquaint_profile::MessageId;
 use serde_json::{Map, Value};
 
+use crate::Attempt;
+
+/// One receipt of a request.
+#[derive(Clone, Debug)]
+pub(crate) struct Delivery {
+    name: Name,
+    /// The milliseconds since the sender's first attempt.
+    pub(crate) retry_ms: u32,
+}
+
 /// The value that distinguishes a request from others with equal messages.
 #[derive(Clone, Debug)]
-pub(crate) enum Delivery {
+enum Name {
     /// The `Idempotency-Key` that the sender repeats in a retry.
     Keyed(String),
     /// A random number for each receipt, so a retry has another one.
@@ -22,12 +32,20 @@ pub(crate) enum Delivery {
 impl Delivery {
     /// The delivery of a request that was just received.
     pub(crate) fn new(idempotency_key: Option<&str>) -> Self {
-        match idempotency_key {
-            Some(key) => Self::Keyed(key.to_owned()),
-            None => Self::Received(rand::random()),
-        }
+        let name = match idempotency_key {
+            Some(key) => Name::Keyed(key.to_owned()),
+            None => Name::Received(rand::random()),
+        };
+        Self { name, retry_ms: 0 }
     }
 
+    /// The same for a request that can be a retry.
+    pub(crate) fn of(attempt: &Attempt) -> Self {
+        Self { retry_ms: attempt.retry_ms, ..Self::new(attempt.idempotency_key.as_deref()) }
+    }
+}
+
+impl Name {
     fn write(&self, bytes: &mut Vec<u8>) {
         match self {
             Self::Keyed(key) => {
@@ -46,7 +64,7 @@ impl Delivery {
 /// twice.
 pub(crate) fn derive(message: &Message, index: usize, delivery: &Delivery) -> MessageId {
     let mut bytes = Vec::new();
-    delivery.write(&mut bytes);
+    delivery.name.write(&mut bytes);
     bytes.extend_from_slice(&(index as u64).to_be_bytes());
     text(&mut bytes, message.kind.as_str());
     for member in [

@@ -28,8 +28,9 @@ pub(crate) struct Receipt {
 impl Receipt {
     /// The receipt of a message from its sender.
     pub(crate) fn new(normalizer: &Normalizer<'_>, message: &Message) -> Result<Self, Refused> {
+        let aliases = &normalizer.workspace.story.aliases;
         let resolved =
-            time::resolve(message, normalizer.received, &normalizer.workspace.story.aliases);
+            time::resolve(message, normalizer.received, normalizer.delivery.retry_ms, aliases);
         let mut flags = resolved.flags;
         let (identifiers, without_thing) = customer_or_thing(normalizer, message, &mut flags)?;
         let trust = normalizer.trust_of(message, &identifiers, &mut flags);

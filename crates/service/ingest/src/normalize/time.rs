@@ -10,7 +10,8 @@
 //!   receipt, and the interaction gets a flag.
 //! - A time in another format is ignored, with a flag. So is one before [`TIME_MIN`]: zero times of
 //!   other systems, and seconds that were read as milliseconds. It is never read as another time.
-//! - Without any of them, the time is that of receipt.
+//! - Without any of them, the time is that of receipt. A retry has the time of its first attempt,
+//!   unless it is an opt-out.
 //! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
 //!   future gets a flag, and lifts no refusal.
 
@@ -42,8 +43,13 @@ pub(crate) struct Resolved {
     pub(crate) flags: Flags,
 }
 
-/// The time of a message that was received at `received`.
-pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases) -> Resolved {
+/// The time of a message that was received at `received`, `retry_ms` after its first attempt.
+pub(crate) fn resolve(
+    message: &Message,
+    received: Timestamp,
+    retry_ms: u32,
+    aliases: &Aliases,
+) -> Resolved {
     let mut flags = Flags::NONE;
     let mut read = |text: &Option<String>| {
         let time = readable(text.as_ref()?);
@@ -66,6 +72,10 @@ pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases)
         flags |= Flags::TIME_CORRECTED;
     }
     let consents = Consents::of(message, aliases);
+    // An earlier time would only weaken an opt-out.
+    if stated.is_none() && (consents.has_grant || !consents.has_refusal) {
+        time = Timestamp(time.0 - i64::from(retry_ms));
+    }
     let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
     if time.0 > received.0.saturating_add(tolerance) {
         (time, flags) = (received, flags | Flags::TIME_CLAMPED);
@@ -135,7 +145,7 @@ mod tests {
             message[name] = value.clone();
         }
         let message = Message::from_json(message, None).unwrap();
-        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap(), &Aliases::default())
+        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap(), 0, &Aliases::default())
     }
 
     fn check(members: Value, expected: &str, flags: Flags) {

@@ -13,13 +13,14 @@ use crate::Ingest;
 
 impl Ingest {
     /// Gives a statement the id of its matter, and a time after the matter's latest step. Returns
-    /// the id, if the caller may know it.
+    /// the id, if the caller may know it. A step that `is_stored` already is not checked again.
     pub(super) async fn name_matter(
         &self,
         caller: &Caller,
         workspace: &Workspace,
         key: &ProfileKey,
         draft: &mut Interaction,
+        is_stored: bool,
     ) -> Result<Option<String>, Error> {
         let reading = Reading::of(draft, &workspace.story.aliases);
         let Role::Matter(kind, step) = reading.role else {
@@ -45,7 +46,9 @@ impl Ingest {
         let matter = named.as_ref().and_then(|id| {
             known.iter().find(|one| one.key == *id || workspace.masked_id(&one.key) == *id)
         });
-        check(kind, step, named.is_some(), matter)?;
+        if !is_stored {
+            check(kind, step, named.is_some(), matter)?;
+        }
         let Some(matter) = matter else {
             // The reply would begin a ticket under an id that staff can give to another one.
             if caller.is_confined() {

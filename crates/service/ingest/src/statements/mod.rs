@@ -14,6 +14,7 @@ mod matters;
 mod passing;
 mod plan;
 mod refusals;
+mod repetition;
 
 use std::sync::Arc;
 
@@ -23,7 +24,7 @@ use acquaint_api::tracking::{Message, Note, RejectReason, Report, Verdict, Verdi
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
-use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, MessageId, Trust};
+use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, Trust};
 use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext};
 use acquaint_replica::rollups;
 use futures::future::BoxFuture;
@@ -34,8 +35,9 @@ use crate::admission::Permit;
 use crate::ingest::{NormalizedRequest, stored_source};
 use crate::normalize::message_id::Delivery;
 use crate::normalize::{Normalizer, Origin, facts_not_taken};
-use crate::options::IngestOptions;
-use plan::{LOGIN, NoEffect, Plan, new_id};
+use crate::options::{Attempt, IngestOptions};
+use plan::{LOGIN, NoEffect, Plan};
+use repetition::Call;
 
 pub(crate) use kept_refusals::AddressLink;
 pub use kept_refusals::{Reach, stored_copies};
@@ -78,8 +80,9 @@ impl Ingest {
         caller: &'a Caller,
         key: ProfileKey,
         request: &'a StatementRequest,
+        attempt: &'a Attempt,
     ) -> BoxFuture<'a, Result<StatedBody, Error>> {
-        Box::pin(self.state_unboxed(caller, key, request))
+        Box::pin(self.state_unboxed(caller, key, request, attempt))
     }
 
     async fn state_unboxed(
@@ -87,6 +90,7 @@ impl Ingest {
         caller: &Caller,
         key: ProfileKey,
         request: &StatementRequest,
+        attempt: &Attempt,
     ) -> Result<StatedBody, Error> {
         let own = caller.is_confined().then(|| as_customer::spoken_by_customer(request));
         let own = own.transpose()?;
@@ -102,7 +106,7 @@ impl Ingest {
             may_restore: false,
             email_in_properties: false,
             received: self.local.clock().of_receipt(),
-            delivery: &Delivery::new(None),
+            delivery: &Delivery::of(attempt),
             import_run: None,
             history_ms: self.local.config().experience.history_ms(),
             rollup_version: rollups::version_of_new(self.local.store())?,
@@ -116,6 +120,8 @@ impl Ingest {
         // A public key must not learn who is a customer.
         let creates = request.create || caller.is_public();
         let (own_key, own_draft) = (key.clone(), draft.clone());
+        let call = Call::new(attempt, &key, request);
+        let own_call = call.clone();
         // A refusal reaches the customer whoever has sent it.
         let needs_proof = caller.demands_proof() && !draft.is_refusal();
         let read = move |context: &ReadContext<'_>| {
@@ -124,16 +130,21 @@ impl Ingest {
                                refusal can be stated, or the page sends the event itself";
                 return Err(Error::refused(ErrorCode::Forbidden, message));
             }
-            receivers(context, &own_key, &own_draft, creates)
+            let receivers = receivers(context, &own_key, &own_draft, creates)?;
+            let earlier = own_call.earlier(context, &own_draft, &receivers.first.identifiers)?;
+            Ok((receivers, earlier))
         };
-        let Receivers { first, is_new, others, customers, omission } =
+        let (Receivers { first, is_new, others, customers, omission }, earlier) =
             self.query.read_for_write(caller, read).await?;
-        let created = is_new && !caller.is_public();
-        draft.message_id =
-            new_id(if created { MessageId::FIRST_STATEMENT } else { MessageId::STATEMENT });
-        let matter_id = self.name_matter(caller, &workspace, &key, &mut draft).await?;
+        let created = earlier.map_or(is_new && !caller.is_public(), |earlier| earlier.created);
+        draft.message_id = call.id(created);
+        // A duplicate is planned again, because its copies may not all be stored.
+        let is_retry = earlier.is_some() || draft.time < draft.received;
+        draft.time = earlier.map_or(draft.time, |earlier| earlier.time);
+        let matter_id =
+            self.name_matter(caller, &workspace, &key, &mut draft, earlier.is_some()).await?;
         self.name_conversation(caller, &workspace, &key, &mut draft).await?;
-        let mut plan = Plan::default();
+        let mut plan = Plan { is_retry, ..Plan::default() };
         for addressee in [&first].into_iter().chain(&others) {
             plan.add(&draft, addressee)?;
         }

@@ -31,6 +31,8 @@ pub(super) enum NoEffect {
         "the profile has {PREFERENCES_MAX} preferences or {CONSENTS_MAX} consents that rank higher"
     )]
     Full,
+    #[error("this is a retry, and another value was stated after its first attempt")]
+    Superseded,
 }
 
 impl NoEffect {
@@ -38,7 +40,7 @@ impl NoEffect {
         match self {
             Self::KeptApart => Some(Note::KeptApart),
             Self::Revoked => Some(Note::Revoked),
-            Self::Stated | Self::Expired | Self::Full => None,
+            Self::Stated | Self::Expired | Self::Full | Self::Superseded => None,
         }
     }
 }
@@ -67,6 +69,8 @@ pub(super) struct Plan {
     pub(super) interactions: Vec<Interaction>,
     pub(super) no_effect: Option<NoEffect>,
     pub(super) replaced: Vec<Replaced>,
+    /// Whether the statement keeps the time of its first attempt, and so outranks no later one.
+    pub(super) is_retry: bool,
 }
 
 impl Plan {
@@ -103,7 +107,14 @@ impl Plan {
         for purpose in purposes {
             let key = StatementKey { subject: purpose.clone(), public: key.public };
             own.properties.insert("purpose".to_owned(), Value::String(purpose.clone()));
-            own.time = after_all(own.time, known.get(&key));
+            let others = known.get(&key).filter(|held| held.message_id != own.message_id);
+            if !self.is_retry {
+                own.time = after_all(own.time, others);
+            } else if others.is_some_and(|held| {
+                held.time >= own.time && held.value.is_granted(own.received) == own.is_refusal()
+            }) {
+                self.no_effect = Some(NoEffect::Superseded);
+            }
             after.rollup.absorb(rollup_of(self.push(own.clone()))?);
             let is_copied = own.is_refusal() && !key.public;
             for place in
@@ -130,7 +141,9 @@ impl Plan {
         let (at, topic) = (own.received, key.subject.folded());
         let known = before.rollup.preferences.entries.iter();
         let known: Vec<_> = known.filter(|(known, _)| known.subject.folded() == topic).collect();
-        own.time = after_all(own.time, known.iter().map(|(_, entry)| *entry));
+        if !self.is_retry {
+            own.time = after_all(own.time, known.iter().map(|(_, entry)| *entry));
+        }
         let peers = known.iter().filter(|(known, _)| known.public <= key.public);
         if let Some((latest, _)) = peers.max_by_key(|(_, entry)| entry.time) {
             own = respelled(own, &latest.subject);
@@ -156,6 +169,7 @@ impl Plan {
         let reason = match (has_trusted, is_stated || new.is_empty()) {
             (true, _) => NoEffect::KeptApart,
             (false, false) => NoEffect::Stated,
+            (false, true) if self.is_retry => NoEffect::Superseded,
             (false, true) => NoEffect::Full,
         };
         self.no_effect = self.no_effect.or((!holds).then_some(reason));

@@ -17,13 +17,12 @@ use acquaint_access::Workspace;
 use acquaint_api::ProfileKey;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Consent, Entry, StatementKey};
-use acquaint_profile::{Flags, Identifiers, Interaction, Kind, MessageId, Timestamp, Trust, Value};
+use acquaint_profile::{Flags, Identifiers, Interaction, Kind, MessageId, Trust, Value};
 use acquaint_query::{Addressee, Holders, ReadContext};
 use acquaint_replica::rollups::rollup_in;
-use acquaint_storage::row::SeenRow;
-use acquaint_storage::{Key, MessageHash, Read, Slot};
 
 use super::plan::{LOGIN, after_all, new_id};
+use super::repetition::stored_time;
 use crate::named_contacts::without_name;
 use crate::normalize::consents::is_banner;
 
@@ -125,7 +124,9 @@ impl Refusal {
     pub(super) fn copies(&mut self, context: &ReadContext<'_>) -> Result<Copies, Error> {
         if self.is_duplicate && !self.is_renewable {
             // A retry without a timestamp has a later time, which would outrank a grant since.
-            let Some(time) = self.stored_time(context)? else { return Ok(Copies::default()) };
+            let Some(time) = stored_time(context, &self.draft)? else {
+                return Ok(Copies::default());
+            };
             self.draft.time = time;
         }
         let mut copies = Copies::default();
@@ -253,25 +254,6 @@ impl Refusal {
             properties: properties.into(),
             ..self.draft.clone()
         }
-    }
-
-    /// The time with which the message is stored. `None` if an erasure has removed it.
-    fn stored_time(&self, context: &ReadContext<'_>) -> Result<Option<Timestamp>, Error> {
-        let (draft, workspace) = (&self.draft, context.workspace.id);
-        let ids = draft.identifiers.ids(&context.workspace.secret);
-        let strand = acquaint_profile::strand_id(&ids, draft.trust, draft.is_from_mail());
-        let (anchor, message) = (ids[0], MessageHash::of(draft.message_id.as_str()));
-        let slot = Slot::of(&anchor);
-        for of_strand in [None, Some(strand)] {
-            let key = Key::Seen { slot, workspace, anchor, message, strand: of_strand };
-            if let Some(SeenRow { time, row, .. }) =
-                context.view.get::<SeenRow>(&key)?.filter(|seen| seen.strand == strand)
-            {
-                let key = Key::Interaction { slot, workspace, anchor, time, row };
-                return Ok(context.view.contains(&key)?.then_some(time));
-            }
-        }
-        Ok(None)
     }
 
     fn key(&self) -> ProfileKey {

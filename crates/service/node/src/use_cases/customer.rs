@@ -7,6 +7,7 @@ use acquaint_api::profiles::{
 use acquaint_api::story::Period;
 use acquaint_api::{ProfileKey, ServiceError, TimelineQuery};
 use acquaint_error::Error;
+use acquaint_ingest::Attempt;
 use acquaint_query::{LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions};
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
@@ -165,8 +166,19 @@ impl Authorized<StateOne> {
         key: ProfileKey,
         statement: &'a StatementRequest,
     ) -> Running<'a, StatedBody> {
+        self.attempt_statement(key, statement, Attempt::FIRST)
+    }
+
+    /// The same in a request that its sender can repeat.
+    pub fn attempt_statement<'a>(
+        &'a self,
+        key: ProfileKey,
+        statement: &'a StatementRequest,
+        attempt: Attempt,
+    ) -> Running<'a, StatedBody> {
         Box::pin(async move {
-            self.node.ingest.state(&self.caller, self.own(&key).await?.clone(), statement).await
+            let key = self.own(&key).await?.clone();
+            self.node.ingest.state(&self.caller, key, statement, &attempt).await
         })
     }
 }

@@ -20,14 +20,14 @@ pub(super) const IDENTIFIED: IngestOptions = IngestOptions {
     ack: Ack::Identified,
     source: None,
     import_run: None,
-    idempotency_key: None,
+    attempt: acquaint_node::Attempt::FIRST,
     text_bytes: 0,
 };
 pub(super) const DURABLE: IngestOptions = IngestOptions {
     ack: Ack::Durable,
     source: None,
     import_run: None,
-    idempotency_key: None,
+    attempt: acquaint_node::Attempt::FIRST,
     text_bytes: 0,
 };
 

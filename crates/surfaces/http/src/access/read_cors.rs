@@ -44,9 +44,9 @@ pub(crate) fn preflight(path: &str) -> Response {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static(methods));
     let sent = HeaderValue::from_static(
-        "acquaint-identity-hash, acquaint-reason, acquaint-user, authorization, content-type, \
-         if-none-match, last-event-id, mcp-method, mcp-name, mcp-protocol-version, \
-         mcp-session-id, traceparent, tracestate",
+        "acquaint-identity-hash, acquaint-reason, acquaint-retry-ms, acquaint-user, authorization, \
+         content-type, idempotency-key, if-none-match, last-event-id, mcp-method, mcp-name, \
+         mcp-protocol-version, mcp-session-id, traceparent, tracestate",
     );
     headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, sent);
     headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static("3600"));

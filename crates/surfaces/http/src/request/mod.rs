@@ -1,6 +1,7 @@
 //! The parts of a request: body, path, query string, the guarantees of a read, and the permits that
 //! it takes.
 
+mod attempt;
 pub(crate) mod body;
 mod consistency;
 pub(crate) mod exports;
@@ -9,6 +10,7 @@ pub(crate) mod origin;
 pub(crate) mod permits;
 pub(crate) mod traces;
 
+pub(crate) use attempt::{AttemptHeaders, attempt};
 pub(crate) use consistency::{
     Guarantees, NoParameters, PROOF, PURPOSE, ReadParameters, ReadQuery, respond,
 };

@@ -7,7 +7,7 @@ use acquaint_api::profiles::{
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
 use acquaint_node::scopes::{Ingest, ReadOne, ScopeMarker, StateOne};
-use acquaint_node::{Authorized, LookupOptions, Read};
+use acquaint_node::{Attempt, Authorized, LookupOptions, Read};
 use axum::Json;
 use axum::extract::{FromRequestParts, Path};
 use axum::http::HeaderMap;
@@ -21,7 +21,8 @@ use crate::app::App;
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
 use crate::request::{
-    JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, respond,
+    AttemptHeaders, JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment,
+    attempt, respond,
 };
 
 /// The headers with which customers prove who they are.
@@ -29,13 +30,13 @@ const USER: &str = "acquaint-user";
 const IDENTITY_HASH: &str = "acquaint-identity-hash";
 
 /// The caller of a statement. A statement is a message, so a write key is enough.
-pub(crate) struct Sender<S = StateOne>(Authorized<S>);
+pub(crate) struct Sender<S = StateOne>(Authorized<S>, Attempt);
 
 impl<S: ScopeMarker> FromRequestParts<App> for Sender<S> {
     type Rejection = Failure;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
-        app.access.sender(&parts.headers, None).map(Self)
+        Ok(Self(app.access.sender(&parts.headers, None)?, attempt(&parts.headers)?))
     }
 }
 
@@ -45,7 +46,8 @@ impl Sender {
         key: &str,
         statement: &StatementRequest,
     ) -> Result<Json<StatedBody>, Failure> {
-        Ok(Json(self.0.state(self.0.key(key)?, statement).await?))
+        let Self(caller, attempt) = self;
+        Ok(Json(caller.attempt_statement(caller.key(key)?, statement, attempt).await?))
     }
 }
 
@@ -128,6 +130,7 @@ pub(crate) async fn read(
     params(
         ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
         ("topic" = String, Path, description = "The topic, such as `size`."),
+        AttemptHeaders,
     ),
     request_body = PreferenceRequest,
     responses(
@@ -166,6 +169,7 @@ pub(crate) struct RemovalParameters {
         ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
         ("topic" = String, Path, description = "The topic, such as `size`."),
         RemovalParameters,
+        AttemptHeaders,
     ),
     responses(
         (status = 200, description = "The preference is removed, or was not there.", body = StatedBody),
@@ -191,6 +195,7 @@ pub(crate) async fn remove(
     params(
         ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
         ("purpose" = String, Path, description = "The purpose, such as `email_marketing`."),
+        AttemptHeaders,
     ),
     request_body = ConsentRequest,
     responses(
@@ -216,6 +221,7 @@ pub(crate) async fn consent(
     tag = "profiles",
     params(
         ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+        AttemptHeaders,
     ),
     request_body = StatementRequest,
     responses(
@@ -236,7 +242,7 @@ pub(crate) async fn event(
 /// The preferences and consents of the customer who asks: see `docs/guides/preferences.md`. It
 /// needs the proof of a login, which no example can have, so it is not in the OpenAPI document.
 pub(crate) async fn center(
-    Sender(caller): Sender<Ingest>,
+    Sender(caller, _): Sender<Ingest>,
     Parameters(NoParameters {}): Parameters<NoParameters>,
     headers: HeaderMap,
     known: IfNoneMatch,

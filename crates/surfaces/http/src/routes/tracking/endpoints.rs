@@ -14,14 +14,14 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use serde::Serialize;
 use serde_json::json;
-use utoipa::ToSchema;
 use utoipa::openapi::path::{OperationBuilder, ParameterBuilder, ParameterIn};
 use utoipa::openapi::{ContentBuilder, HttpMethod, OpenApi, PathItem, Ref, ResponseBuilder};
+use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -30,11 +30,8 @@ use super::{settings, source_config};
 use crate::app::App;
 use crate::clients::Rank;
 use crate::failure::{Failure, TrackingFailure};
-use crate::request::{body, extract};
+use crate::request::{AttemptHeaders, attempt, body, extract};
 use crate::routes::imports::parse_run;
-
-/// The maximum length of an `Idempotency-Key`, in bytes.
-const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
 
 /// The content that a tracking path accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -196,7 +193,7 @@ where
         ack: ack(&head.uri)?,
         source: None,
         import_run,
-        idempotency_key: idempotency_key(&head.headers)?,
+        attempt: attempt(&head.headers)?,
         text_bytes: parsed.text_bytes,
     };
     let mut report = caller.ingest(Box::new(parsed.messages.into_iter()), &options).await?;
@@ -227,21 +224,6 @@ fn ack(uri: &Uri) -> Result<Ack, Failure> {
         }
     }
     Ok(ack)
-}
-
-/// The header `Idempotency-Key`, by which a retry is recognised although its messages have no ids.
-fn idempotency_key(headers: &HeaderMap) -> Result<Option<String>, Failure> {
-    let Some(value) = headers.get("idempotency-key") else {
-        return Ok(None);
-    };
-    let key = value.to_str().unwrap_or_default().trim();
-    if key.is_empty() || key.len() > IDEMPOTENCY_KEY_BYTES_MAX {
-        let message = format!(
-            "invalid header `Idempotency-Key`: expected 1 to {IDEMPOTENCY_KEY_BYTES_MAX} ASCII characters"
-        );
-        return Err(Failure::new(ErrorCode::InvalidRequest, message));
-    }
-    Ok(Some(key.to_owned()))
 }
 
 /// Adds the tracking paths to the OpenAPI document.
@@ -288,11 +270,6 @@ pub(crate) fn document(api: &mut OpenApi) {
             ParameterIn::Query,
             "The id of a run of an import, by which the added messages can be deleted again: 12 hexadecimal digits.",
         );
-        let idempotency_key = parameter(
-            "Idempotency-Key",
-            ParameterIn::Header,
-            "A text that the sender repeats in a retry. Messages without `messageId` then count once.",
-        );
         let (description, answer) = match endpoint {
             Endpoint::SdkMetrics => ("The metrics are discarded.", "SdkMetricsAnswer"),
             _ => ("The verdicts on the messages.", "TrackingAnswer"),
@@ -307,7 +284,7 @@ pub(crate) fn document(api: &mut OpenApi) {
             .parameter(ack)
             .parameter(extends)
             .parameter(import_run)
-            .parameter(idempotency_key)
+            .parameters(Some(AttemptHeaders::into_params(|| None)))
             .request_body(Some(endpoint.request_body()))
             .response("200", processed)
             .response("400", failed("The body, or its only message, is invalid."))
@@ -325,8 +302,6 @@ pub(crate) fn document(api: &mut OpenApi) {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use axum::http::HeaderValue;
-
     use super::*;
 
     #[test]
@@ -335,19 +310,5 @@ mod tests {
         assert_eq!(ack("/v1/track"), Ok(Ack::Identified));
         assert_eq!(ack("/v1/track?x=1&ack=durable"), Ok(Ack::Durable));
         assert_eq!(ack("/v1/track?ack="), Err(ErrorCode::InvalidRequest));
-    }
-
-    #[test]
-    fn an_idempotency_key_is_checked() {
-        let key = |text: &str| {
-            let mut headers = HeaderMap::new();
-            headers.insert("idempotency-key", HeaderValue::from_bytes(text.as_bytes()).unwrap());
-            idempotency_key(&headers).map_err(|failure| failure.code)
-        };
-        assert_eq!(idempotency_key(&HeaderMap::new()).ok(), Some(None));
-        assert_eq!(key(" 7f9c "), Ok(Some("7f9c".to_owned())));
-        for invalid in ["", " ", "schlüssel", &"k".repeat(256)] {
-            assert_eq!(key(invalid), Err(ErrorCode::InvalidRequest), "{invalid}");
-        }
     }
 }

@@ -6,6 +6,7 @@ mod consents;
 mod lasting;
 mod preferences;
 mod receivers;
+mod retries;
 
 use axum::body::Body;
 use axum::http::Request;
