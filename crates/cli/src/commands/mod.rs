@@ -117,7 +117,7 @@ pub(crate) enum Command {
     /// Create the certificates of a cluster
     Cert(cert::Arguments),
     /// Import interactions from JSON, tables or mail; safe to repeat
-    Import(import::Arguments),
+    Import(Box<import::Arguments>),
     /// Try the mapping of a connector on an event of another system
     Connector(connector::Arguments),
     /// Count the messages of each write key and import by verdict, reason and note
@@ -174,7 +174,7 @@ impl Command {
             Self::Retention(arguments) => retention::run(arguments).await,
             Self::Audit(arguments) => audit::run(arguments).await,
             Self::Cert(arguments) => cert::run(arguments),
-            Self::Import(arguments) => import::run(arguments).await,
+            Self::Import(arguments) => import::run(*arguments).await,
             Self::Connector(arguments) => connector::run(arguments),
             Self::Sources(arguments) => sources::run(arguments).await,
             Self::Export(arguments) => export::run(arguments).await,

@@ -2,6 +2,10 @@
 
 use crate::Error;
 
+/// The first labels of domains at which anybody can have an address.
+const PROVIDERS: &str = "aol gmail gmx googlemail hotmail icloud live mail me orange outlook proton \
+                         protonmail qq t-online web yahoo yandex";
+
 /// The addresses and the domains from which the company writes.
 #[derive(Clone, Debug, Default)]
 pub struct Company {
@@ -43,6 +47,11 @@ impl Company {
         self.addresses.iter().any(|own| parts(own) == (name, domain))
             || self.domains.iter().any(is_within)
     }
+}
+
+/// Whether an address is at a public provider, so that its domain says nothing about its owner.
+pub fn is_at_provider(address: &str) -> bool {
+    PROVIDERS.split(' ').any(|label| parts(address).1.split('.').next() == Some(label))
 }
 
 /// The name of an address without its `+tag`, and its domain.

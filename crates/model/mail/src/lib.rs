@@ -19,11 +19,12 @@ mod message;
 mod opt_out;
 mod plain;
 mod quotes;
+mod reply_address;
 mod skip;
 #[cfg(test)]
 mod tests;
 
-pub use company::Company;
+pub use company::{Company, is_at_provider};
 pub use mail::Mail;
 pub use message::names_customer;
 pub use skip::Skip;

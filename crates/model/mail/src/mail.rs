@@ -217,7 +217,7 @@ fn id(headers: &Message<'_>, from: &str, body: &[u8]) -> String {
     data_encoding::HEXLOWER.encode(&hash.finalize()[..16])
 }
 
-fn key(message_id: &str) -> u64 {
+pub(crate) fn key(message_id: &str) -> u64 {
     Sha256::digest(message_id).first_chunk().copied().map_or(0, u64::from_be_bytes).max(1)
 }
 

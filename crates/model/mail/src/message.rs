@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::company::parts;
+use crate::company::{is_at_provider, parts};
 use crate::skip::{is_form, is_robot};
 use crate::{Company, Mail, Skip};
 
 /// The recipients of a reply that get its message.
 const ANSWERED_MAX: usize = 10;
 /// The names of shared inboxes. Their forwards hand a known request to a colleague.
-const INBOXES: [&str; 10] = [
+pub(crate) const INBOXES: [&str; 10] = [
     "support", "help", "helpdesk", "service", "info", "contact", "kontakt", "hello", "care", "team",
 ];
 
@@ -29,7 +29,7 @@ impl Mail {
     /// A message for each customer. Its only identifier is that customer's address.
     ///
     /// A reply also gives one that names nobody, and answers all requests of its thread. It has the
-    /// words only if a list has given them to all.
+    /// words only if it went to the company's list, and then as a summary for staff.
     pub fn messages(&self, company: &Company) -> Result<Vec<Value>, Skip> {
         if let Some((event, customer)) = self.opt_out(company) {
             return Ok(vec![self.event(event, customer)]);
@@ -65,12 +65,18 @@ impl Mail {
         })
     }
 
-    /// The sender and the `Reply-To` of a customer's mail, if they are at different sites. A sender
-    /// with many of these is a form.
+    /// The sender and the `Reply-To` of a customer's mail, if that can be a stranger to the sender.
+    /// A sender with several of these can be a form.
     pub fn other_reply_address(&self, company: &Company) -> Option<(&str, &str)> {
-        let other = self.reply_to.as_deref().filter(|other| !is_one_site(&self.from, other))?;
-        let is_customer = matches!(self.writer(company), Ok(Writer::Customer(_)));
-        (is_customer && !company.has(other)).then_some((&self.from, other))
+        let other = self.reply_to.as_deref().filter(|other| parts(other) != parts(&self.from))?;
+        let is_stranger = (!is_one_site(&self.from, other) || is_at_provider(other))
+            && !company.has(other)
+            && !is_robot(other);
+        let is_request = matches!(self.writer(company), Ok(Writer::Customer(_)))
+            && self.opt_out(company).is_none()
+            && !self.is_put_aside
+            && self.check_headers(company, false).is_ok();
+        (is_stranger && is_request).then_some((&self.from, other))
     }
 
     /// Refuses a mail whose headers say that no person has written it for this mailbox.
@@ -121,6 +127,12 @@ impl Mail {
         message["context"] = json!({"channel": "email"});
         if let Some(properties) = message["properties"].as_object_mut().filter(|_| !has_words) {
             properties.retain(|name, _| name == "conversation_id" || name == "from");
+        }
+        // No customer is among the recipients, so the words can be a remark among colleagues. Staff
+        // read a summary in the conversation, and a customer's token does not.
+        if let Some(text) = message["properties"].as_object_mut().and_then(|all| all.remove("text"))
+        {
+            message["properties"]["summary"] = text;
         }
         message
     }
@@ -207,5 +219,5 @@ fn is_one_site(a: &str, b: &str) -> bool {
 
 /// Whether a message of a mail is that of a customer, and not that of its whole thread.
 pub fn names_customer(message: &Value) -> bool {
-    message["context"].get("traits").is_some()
+    message["context"].get("traits").is_some() || message.get("anonymousId").is_some()
 }

@@ -112,6 +112,35 @@ fn message(headers: &str, rest: &str) -> Result<Value, Skip> {
 }
 
 #[test]
+fn without_a_question_a_mail_of_an_uncertain_writer_goes_to_neither_address() {
+    let read = |from: &str, reply_to: &str, subject: &str| {
+        let raw = format!(
+            "From: {from}\nTo: help@shop.example\nReply-To: {reply_to}\nSubject: {subject}\n\n"
+        );
+        Mail::parse(raw.as_bytes()).unwrap().messages_without_asking(&company()).unwrap().remove(0)
+    };
+    for (from, reply_to, subject, expected) in [
+        ("Ann Lee <relay@host.example>", "ann@x.example", "Hello", Some("ann@x.example")),
+        ("relay@host.example", "ann@x.example", "Hello", None),
+        ("Shop <shop.site@gmail.com>", "ann@gmail.com", "Hello", None),
+        ("Ann <ann@x.example>", "office@lawyer.example", "Hello", None),
+        ("info@host.example", "info@x.example", "Hello", None),
+        ("ann@x.example", "ann.lee@gmail.com", "Hello", Some("ann@x.example")),
+        ("ann@x.example", "team@x.example", "Hello", Some("ann@x.example")),
+        ("ann@x.example", "help@shop.example", "Hello", Some("ann@x.example")),
+        ("ann@x.example", "bob@gmail.com", "unsubscribe", Some("ann@x.example")),
+    ] {
+        let message = read(from, reply_to, subject);
+        assert_eq!(message["context"]["traits"]["email"].as_str(), expected, "{from} {reply_to}");
+        assert_eq!(message["properties"]["reply_to"] == reply_to, expected.is_none());
+        assert!(crate::names_customer(&message));
+    }
+    let id = |visitor| read("relay@host.example", visitor, "Hello")["anonymousId"].take();
+    assert_eq!(id("ann@x.example"), id("ann@x.example"));
+    assert_ne!(id("ann@x.example"), id("bob@x.example"));
+}
+
+#[test]
 fn a_thread_has_two_sides_and_frozen_ids() {
     let rest = "Cc: bob@x.example\nReply-To: eve@x.example\nMessage-ID: <1@x>\n\
                 Date: Sun, 3 May 2026 10:00:00 +0200\nSubject: =?utf-8?q?K=C3=A4se?=\n\nWhere?";
@@ -227,7 +256,7 @@ fn a_reply_answers_its_thread_and_only_a_list_gives_all_its_words() {
     assert_eq!(for_thread(&format!("{ANSWERS}In-Reply-To: <1@x>\n")), Ok(bare));
     let staff = "From: lou@shop.example\nTo: help@shop.example\n";
     let on_list = format!("{staff}List-Post: <mailto:help@shop.example>\n");
-    assert_eq!(for_thread(&format!("{on_list}In-Reply-To: <1@x>\n")).unwrap()["text"], "Soon");
+    assert_eq!(for_thread(&format!("{on_list}In-Reply-To: <1@x>\n")).unwrap()["summary"], "Soon");
     let rewritten = on_list.replace("lou@shop.example", "Lou via Help <help@shop.example>");
     let reply = for_thread(&format!("{rewritten}Reply-To: lou@shop.example\nIn-Reply-To: <1@x>\n"));
     assert_eq!(reply.unwrap()["agent_name"], "Lou");

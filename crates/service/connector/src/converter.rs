@@ -186,7 +186,7 @@ impl Converter {
     }
 }
 
-/// The messages of a mail. An operator's own mapping can rely on an address, so only the preset
+/// The messages of a mail. An operator's own mapping can rely on a customer, so only the preset
 /// gets those `for_threads`.
 fn mail_messages(
     body: &[u8],
@@ -199,7 +199,7 @@ fn mail_messages(
         mail.is_truncated = true;
         budget.leave_out("the end of a large mail")?;
     }
-    let messages = mail.messages(company).and_then(|mut messages| {
+    let messages = mail.messages_without_asking(company).and_then(|mut messages| {
         messages.retain(|message| for_threads || names_customer(message));
         if messages.is_empty() { Err(Skip::Internal) } else { Ok(messages) }
     });

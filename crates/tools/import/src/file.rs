@@ -85,8 +85,8 @@ impl File {
             mailbox.add_file(&path.to_string_lossy(), source).map_err(Error::Sample)?;
             return Self::of_mailbox(settings, mailbox);
         }
-        if !settings.company.is_empty() {
-            let message = "--company applies to mail only; is --format mail missing?";
+        if !settings.company.is_empty() || !settings.customers.is_empty() {
+            let message = "--customer or --company applies to mail only; is --format mail missing?";
             return Err(Error::Invalid(message.to_owned()));
         }
         if !is_table && proposes && format.is_none() && may_be_table(&path, start) {
@@ -132,7 +132,7 @@ impl File {
             let message = "--encoding, --kind, --map and the flags for cells do not apply to mail";
             return Err(Error::Invalid(message.to_owned()));
         }
-        mailbox.set_company(&settings.company)?;
+        mailbox.set_company(settings)?;
         Ok(Self {
             warnings: mailbox.warnings.clone(),
             lines: Lines::mail(mailbox),
@@ -155,7 +155,7 @@ impl File {
         match self.copy {
             Some(copy) => Self::propose(settings, copy),
             None => {
-                self.lines.set_company(&settings.company)?;
+                self.lines.set_company(settings)?;
                 Ok(self)
             }
         }

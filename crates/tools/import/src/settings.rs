@@ -48,6 +48,8 @@ pub struct Settings {
     pub formats: Formats,
     /// The addresses and the domains of the company in mails.
     pub company: Vec<String>,
+    /// The senders of mails who are one customer each, whatever their `Reply-To`.
+    pub customers: Vec<String>,
     /// The snapshot whose next run the file is.
     pub snapshot: Option<SnapshotName>,
     /// The treatment of its missing rows. By default they are cleared, unless that is doubtful.
@@ -72,6 +74,7 @@ impl Settings {
                 Company::new(&entries).map_err(|error| error.to_string())?;
                 self.company = entries;
             }
+            ("--customer", _) => self.customers.push(value.clone()),
             ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
             ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),

@@ -35,6 +35,10 @@ pub(super) struct Reading {
     /// Mail: address or domain from which the company writes, for example shop.example; repeatable
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',')]
     company: Vec<String>,
+    /// Mail: sender who is one customer and no contact form, although their mails have different
+    /// addresses in Reply-To; repeatable
+    #[arg(long = "customer", value_name = "ADDRESS", value_delimiter = ',')]
+    customers: Vec<String>,
     /// CSV: target of a column, for example "Customer No=userId", "Mail=traits.email",
     /// "Card=id.loyalty_id", "Total=properties.revenue:number", or "Notes=-" to leave the column
     /// out; repeatable
@@ -109,6 +113,7 @@ impl Reading {
             header_line: self.header_line,
             delimiter: self.delimiter,
             company: self.company.clone(),
+            customers: self.customers.clone(),
             snapshot: self.snapshot.clone(),
             missing: self.missing,
             is_upload: false,

@@ -4,12 +4,13 @@
 //! company's side can be asked for, and a reply finds its thread wherever the earlier mails are.
 
 mod folder;
+mod forms;
 pub(crate) mod mbox;
 mod sides;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Seek, Write};
 
 use acquaint_api::tracking::RejectReason;
@@ -19,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tempfile::SpooledTempFile;
 
+use self::forms::Forms;
 use self::mbox::RawMails;
 use self::sides::Sides;
 use crate::disk_map::{DiskMap, of_spool, spool};
@@ -26,15 +28,12 @@ use crate::error::Error;
 use crate::mapping::Draft;
 use crate::messages::{Entries, Reject};
 use crate::proposal::Question;
-use crate::settings::has_ending;
+use crate::settings::{Settings, has_ending};
 use crate::text::Source;
 use crate::warnings::Warnings;
 
 /// The references that are followed to the first mail of a thread.
 const THREAD_STEPS_MAX: usize = 100;
-/// The different `Reply-To` from which a sender looks like a form, and the watched senders.
-const FORM_VISITORS_MIN: usize = 3;
-const WATCHED_SENDERS_MAX: usize = 10_000;
 
 /// A line of the temporary file.
 #[derive(Serialize, Deserialize)]
@@ -50,13 +49,11 @@ pub(crate) struct Mailbox {
     /// For the key of each mail, that of the earliest one to which it refers.
     threads: DiskMap,
     company: Company,
-    /// The doubt about the company's side. With it, there is no message.
-    pub(crate) question: Option<Question>,
+    /// The doubts about the company's side. With one, there is no message.
+    pub(crate) questions: Vec<Question>,
     /// The number of the mail that was taken last.
     number: u64,
     skipped: BTreeMap<Skip, u64>,
-    /// The first `Reply-To` of each sender that are at another site.
-    reply_addresses: BTreeMap<String, BTreeSet<String>>,
     pub(crate) warnings: Warnings,
 }
 
@@ -66,10 +63,9 @@ impl Mailbox {
             kept: BufReader::new(spool()),
             threads: DiskMap::default(),
             company: Company::default(),
-            question: None,
+            questions: Vec::new(),
             number: 0,
             skipped: BTreeMap::new(),
-            reply_addresses: BTreeMap::new(),
             warnings: Warnings::default(),
         }
     }
@@ -104,27 +100,34 @@ impl Mailbox {
         Ok(())
     }
 
-    /// Sets the company's side, after the last file. If no mail has it, there is a question.
-    pub(crate) fn set_company(&mut self, entries: &[String]) -> Result<(), Error> {
-        if !entries.is_empty() {
-            self.company =
-                Company::new(entries).map_err(|error| Error::Invalid(error.to_string()))?;
+    /// Sets the company's side, after the last file. If no mail has it, or a form may belong to it,
+    /// there is a question.
+    pub(crate) fn set_company(&mut self, settings: &Settings) -> Result<(), Error> {
+        if !settings.company.is_empty() {
+            self.company = Company::new(&settings.company)
+                .map_err(|error| Error::Invalid(error.to_string()))?;
         }
         self.kept.rewind()?;
-        self.question = self.doubt(entries)?;
+        self.questions = self.doubts(settings)?;
         Ok(self.kept.rewind()?)
     }
 
-    fn doubt(&mut self, entries: &[String]) -> io::Result<Option<Question>> {
+    fn doubts(&mut self, settings: &Settings) -> io::Result<Vec<Question>> {
         let mut sides = Sides::default();
+        let mut forms = Forms::default();
+        let mut has_company = false;
         while let Some(kept) = self.next_kept()? {
             let Ok(mail) = kept.mail else { continue };
-            if mail.addresses().any(|address| self.company.has(address)) {
-                return Ok(None);
+            has_company |= mail.addresses().any(|address| self.company.has(address));
+            match has_company {
+                true => forms.add(&mail, &self.company, settings)?,
+                false => sides.add(&mail),
             }
-            sides.add(&mail);
         }
-        Ok(sides.question(entries))
+        Ok(match has_company {
+            true => forms.questions(&settings.company),
+            false => Vec::from_iter(sides.question(&settings.company)),
+        })
     }
 
     fn next_kept(&mut self) -> io::Result<Option<Kept>> {
@@ -137,7 +140,7 @@ impl Mailbox {
 
     /// Adds the entry of the next mail that is not skipped. At the end, it reports the others.
     pub(crate) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
-        while self.question.is_none() && entries.ready.is_empty() {
+        while self.questions.is_empty() && entries.ready.is_empty() {
             let Some(kept) = self.next_kept()? else {
                 for (reason, count) in std::mem::take(&mut self.skipped) {
                     let mails = if count == 1 { "mail is" } else { "mails are" };
@@ -178,7 +181,6 @@ impl Mailbox {
             // With the time of the import, an old request would wait for an answer.
             Ok(_) if mail.time.is_none() => reject("the mail has no valid `Date`"),
             Ok(messages) => {
-                self.watch_for_form(&mail);
                 for (rank, mut message) in messages.into_iter().enumerate() {
                     // The node tells history from news by the prefix.
                     let id = message["messageId"].as_str().unwrap_or_default();
@@ -195,23 +197,6 @@ impl Mailbox {
                 }
                 Ok(())
             }
-        }
-    }
-
-    /// Warns of an unknown form, whose visitors would all be one customer.
-    fn watch_for_form(&mut self, mail: &Mail) {
-        let Some((sender, other)) = mail.other_reply_address(&self.company) else { return };
-        let known = &mut self.reply_addresses;
-        if known.len() == WATCHED_SENDERS_MAX && !known.contains_key(sender) {
-            return;
-        }
-        let others = known.entry(sender.to_owned()).or_default();
-        let is_new = others.len() < FORM_VISITORS_MIN && others.insert(other.to_owned());
-        if is_new && others.len() == FORM_VISITORS_MIN {
-            self.warnings.add(&format!(
-                "the mails of {sender} have many different `Reply-To`, and become one customer: \
-                 if it is a contact form, add --company {sender}"
-            ));
         }
     }
 

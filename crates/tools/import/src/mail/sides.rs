@@ -4,17 +4,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_mail::Mail;
+use acquaint_mail::{Mail, is_at_provider};
 
 use crate::proposal::Question;
 
 /// The addresses and domains that are counted, and those that are offered.
 const COUNTED_MAX: usize = 100_000;
 const OFFERED_MAX: usize = 4;
-
-/// The first labels of domains at which customers have their addresses, too.
-const PROVIDERS: &str = "aol gmail gmx googlemail hotmail icloud live mail me orange outlook proton \
-                         protonmail qq t-online web yahoo yandex";
 
 /// The number of mails with each address and domain.
 #[derive(Default)]
@@ -53,6 +49,5 @@ impl Sides {
 /// The domain of an address, or at a public provider the address itself.
 fn side(address: &str) -> &str {
     let domain = address.rsplit('@').next().unwrap_or(address);
-    let is_public = PROVIDERS.split(' ').any(|label| domain.split('.').next() == Some(label));
-    if is_public { address } else { domain }
+    if is_at_provider(address) { address } else { domain }
 }

@@ -121,21 +121,23 @@ fn a_maildir_has_only_mails_and_knows_its_drafts() {
 }
 
 #[test]
-fn an_unknown_form_is_warned_of_until_the_company_has_its_address() {
-    let mail = |visitor| {
-        format!(
-            "From - Sun May  3 10:00:00 2026\nFrom: relay@host.example\nTo: help@shop.example\n\
-             Reply-To: {visitor}@gmail.com\nDate: 3 May 2026 10:00 +0000\n\nI am {visitor}\n\n"
-        )
-    };
-    let (mbox, mut settings) = (["ann", "bob", "cy", "di"].map(mail).concat(), settings());
-    let mut file = open(mbox.clone(), &settings);
-    read(&mut file);
-    let [warning] = &file.warnings.all()[..] else { panic!() };
-    assert!(warning.ends_with("add --company relay@host.example"), "{warning}");
-
-    settings.company.push("relay@host.example".into());
-    let mut file = open(mbox, &settings);
-    assert_eq!(read(&mut file)[1]["context"]["traits"]["email"], "bob@gmail.com");
-    assert!(file.warnings.all().is_empty());
+fn a_sender_with_different_reply_addresses_is_a_question() {
+    for sender in ["relay@host.example", "shop.form@gmail.com"] {
+        let mail = |visitor| {
+            format!(
+                "From - Sun May  3 10:00:00 2026\nFrom: {sender}\nTo: help@shop.example\n\
+                 Reply-To: {visitor}@gmail.com\nDate: 3 May 2026 10:00 +0000\n\nI am {visitor}\n\n"
+            )
+        };
+        assert!(open(["ann", "ann"].map(mail).concat(), &settings()).questions().is_empty());
+        for (choice, expected) in [(0, ["ann@gmail.com", "bob@gmail.com"]), (1, [sender; 2])] {
+            let mut settings = settings();
+            let mut file = open(["ann", "bob"].map(mail).concat(), &settings);
+            assert!(read(&mut file).is_empty());
+            settings.answer(&file.questions()[0].choices[choice].flags[0]).unwrap();
+            let found = read(&mut file.reopen(&settings).unwrap());
+            let customers = found.iter().map(|one| &one["context"]["traits"]["email"]);
+            assert_eq!(Vec::from_iter(customers), expected);
+        }
+    }
 }

@@ -16,6 +16,7 @@ use crate::error::Error;
 use crate::mail::Mailbox;
 use crate::mapping::{Draft, Mapping};
 use crate::proposal::Question;
+use crate::settings::Settings;
 use crate::tables::Table;
 use crate::tables::kept_rows::KeptRows;
 use crate::text::{
@@ -66,17 +67,17 @@ impl Lines {
     }
 
     /// Sets the company's side of mails. Other files have none.
-    pub(crate) fn set_company(&mut self, entries: &[String]) -> Result<(), Error> {
+    pub(crate) fn set_company(&mut self, settings: &Settings) -> Result<(), Error> {
         match &mut self.reader {
-            Reader::Mail(mailbox) => mailbox.set_company(entries),
+            Reader::Mail(mailbox) => mailbox.set_company(settings),
             _ => Ok(()),
         }
     }
 
-    /// The question about that side.
+    /// The questions about that side.
     pub(crate) fn questions(&self) -> &[Question] {
         match &self.reader {
-            Reader::Mail(mailbox) => mailbox.question.as_slice(),
+            Reader::Mail(mailbox) => &mailbox.questions,
             _ => &[],
         }
     }
