@@ -35,7 +35,15 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
     let server = Server::start(&ServerOptions::default()).await;
     for entry in std::fs::read_dir(repository().join("tests/imports")).unwrap() {
         let file = entry.unwrap().path().display().to_string();
-        let first = import(&server, &file, &["--auto"]);
+        let mut flags = vec!["--auto"];
+        // The opt-outs of these files have a time of day without an offset.
+        if file.ends_with("/salesforce.csv") || file.contains("/unsubscribed_") {
+            let stopped = server.command().args(["import", &file, "--auto"]).output().unwrap();
+            assert_eq!(stopped.status.code(), Some(2), "{file}");
+            assert!(String::from_utf8_lossy(&stopped.stderr).contains("--timezone"), "{file}");
+            flags.extend(["--timezone", "UTC"]);
+        }
+        let first = import(&server, &file, &flags);
         let printed = first["arguments"].as_array().unwrap();
         let printed: Vec<&str> = printed.iter().map(|flag| flag.as_str().unwrap()).collect();
         let again = import(&server, &file, &printed);
@@ -101,6 +109,22 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
         "Email,Subscribed,Updated\nhugo@example.com,yes,2025-02-01 19:00\n",
     );
     assert_eq!(consents(&server, "hugo").await["email_marketing"], false);
+}
+
+#[tokio::test]
+async fn an_opt_out_holds_with_only_a_day_and_by_a_number_of_the_country_of_its_row() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let grants = "Email,Phone,Country,Accepts Email Marketing,Accepts SMS Marketing,Updated\n\
+                  ann@example.com,07400 123456,GB,yes,yes,2025-03-01T09:00:00Z\n\
+                  bob@example.com,,GB,yes,yes,2025-03-02T09:00:00Z\n";
+    import_text(&server, "grants.csv", grants);
+    let days = "Email,Unsubscribed at\nann@example.com,2025-03-01\nbob@example.com,2025-03-01\n";
+    import_text(&server, "days.csv", days);
+    import_text(&server, "texts.csv", "Phone,Accepts SMS Marketing\n+447400123456,no\n");
+    for (name, granted) in [("ann", false), ("bob", true)] {
+        let expected = json!({"email_marketing": granted, "sms_marketing": granted});
+        assert_eq!(consents(&server, name).await, expected, "{name}");
+    }
 }
 
 #[tokio::test]

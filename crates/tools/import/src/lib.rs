@@ -57,6 +57,8 @@ mod kind_tests;
 mod mail;
 mod mapping;
 mod messages;
+#[cfg(test)]
+mod opt_out_tests;
 mod preview;
 mod proposal;
 mod replay;

@@ -210,14 +210,22 @@ fn a_phone_gets_the_calling_code_of_its_row() {
         ("Phone Country", "GB", "020 7946 0958", &[], "+442079460958"),
         ("zq", "+44", "2079460958", &["phone.country"], "+442079460958"),
         ("Country Code", "44", "2079460958", &["phone.country"], "+442079460958"),
-        ("Country", "GB", "2025550142", &[], "2025550142"),
+        ("Country", "GB", "07400 123456", &[], "+447400123456"),
+        ("Billing Country", "United Kingdom", "07400 123456", &[], "+447400123456"),
+        ("Land", "Österreich", "0664 1234567", &[], "+436641234567"),
+        ("Country", "DEU", "0171 2345678", &[], "+491712345678"),
+        ("Country", "n/a", "2025550142", &[], "2025550142"),
+        ("Country", "GB", "2025550142", &["phone.country=-"], "2025550142"),
+        ("Country", "GB", "07700 900123", &["country_column"], "+447700900123"),
+        ("Country", "Inglaterra", "07400 123456", &["phone.country=-"], "07400 123456"),
     ] {
         let table = format!("Name,Phone,{name}\nIda,{phone},{country}");
         assert_eq!(messages(answered(&table, answers))[0]["traits"]["phone"], expected, "{table}");
     }
     let two = "Phone,Phone country code,Mobile,Mobile country code\n2025550142,+1,7400123456,+44";
-    assert!(warnings(two, &[]).contains("holds for all phones"));
-    assert!(warnings("Phone,Country\n2025550142,GB", &[]).contains("if `Country` has theirs"));
+    assert_eq!(messages(answered(two, &["phone.country=-"]))[0]["traits"]["phone"], "2025550142");
+    let first = &messages(answered("Phone,Country\n07400 123456,GB", &[]))[0];
+    assert_eq!(first["traits"], json!({"phone": "+447400123456", "country": "GB"}));
     let first = &messages(answered("Phone,Mobile,Dial code\n2079460958,7400123456,+44", &[]))[0];
     assert_eq!(first["context"]["externalIds"][0]["id"], "+447400123456");
     assert_eq!(first["traits"]["dial_code"], "+44");

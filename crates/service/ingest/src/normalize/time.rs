@@ -12,6 +12,8 @@
 //!   other systems, and seconds that were read as milliseconds. It is never read as another time.
 //! - Without any of them, the time is that of receipt. A retry has the time of its first attempt,
 //!   unless it is an opt-out.
+//! - Only a consent can have a day without a time. It has no zone either, so an opt-out counts when
+//!   the day has ended everywhere. A grant counts at its start in UTC, and is doubtful.
 //! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
 //!   future gets a flag, and lifts no refusal.
 
@@ -35,6 +37,9 @@ const QUEUEING_LIBRARIES: [&str; 3] = ["analytics-swift", "analytics-kotlin", "a
 /// were read as milliseconds are earlier.
 const TIME_MIN: Timestamp = Timestamp(31 * 86_400_000);
 
+/// The time from the start of a day in UTC to its last millisecond in the last zone, UTC−12.
+const DAY_END_MS: i64 = 36 * 3_600_000 - 1;
+
 /// The time of an interaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Resolved {
@@ -50,6 +55,10 @@ pub(crate) fn resolve(
     retry_ms: u32,
     aliases: &Aliases,
 ) -> Resolved {
+    let consents = Consents::of(message, aliases);
+    if let Some(resolved) = consent_on_day(message, &consents, received) {
+        return resolved;
+    }
     let mut flags = Flags::NONE;
     let mut read = |text: &Option<String>| {
         let time = readable(text.as_ref()?);
@@ -71,7 +80,6 @@ pub(crate) fn resolve(
         time = Timestamp(time.0.saturating_add(delay));
         flags |= Flags::TIME_CORRECTED;
     }
-    let consents = Consents::of(message, aliases);
     // An earlier time would only weaken an opt-out.
     if stated.is_none() && (consents.has_grant || !consents.has_refusal) {
         time = Timestamp(time.0 - i64::from(retry_ms));
@@ -91,6 +99,15 @@ pub(crate) fn resolve(
     };
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && (!is_certain || is_undated(message)));
     Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
+}
+
+/// The time of a consent whose `timestamp` is a day such as `2026-01-31`.
+fn consent_on_day(message: &Message, consents: &Consents, received: Timestamp) -> Option<Resolved> {
+    let day = message.timestamp.as_ref().filter(|_| consents.has_any())?;
+    let start = readable(&format!("{day}T00:00:00Z"))?;
+    let time = if consents.has_refusal { Timestamp(start.0 + DAY_END_MS) } else { start };
+    let flags = if consents.has_grant { Flags::TIME_DOUBTFUL } else { Flags::NONE };
+    Some(Resolved { time: time.min(received), flags })
 }
 
 /// The age that a message states, before any correction. A late message and a slow clock look
@@ -192,6 +209,17 @@ mod tests {
             Flags::NONE,
         );
         check(json!({"timestamp": "2026-01-31T12:05:01Z"}), RECEIVED, Flags::TIME_CLAMPED);
+    }
+
+    #[test]
+    fn an_opt_out_with_only_a_day_counts_at_its_end_and_a_grant_at_its_start() {
+        let on = |day: &str, granted: bool| {
+            let consent = json!({"categoryPreferences": {"ads": granted}});
+            json!({"timestamp": day, "context": {"consent": consent}})
+        };
+        check(on("2026-01-10", false), "2026-01-11T11:59:59.999Z", Flags::NONE);
+        check(on("2026-01-31", false), RECEIVED, Flags::NONE);
+        check(on("2026-01-10", true), "2026-01-10T00:00:00.000Z", Flags::TIME_DOUBTFUL);
     }
 
     #[test]

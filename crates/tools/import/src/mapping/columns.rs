@@ -29,11 +29,12 @@ pub(crate) struct Columns {
 }
 
 impl Columns {
-    /// The trait or property that a column of deliveries or of countries fills too. The derived ids
-    /// of stored orders depend on it.
+    /// The trait or property that a column of deliveries, tags or countries fills too. The derived
+    /// ids of stored orders depend on it.
     fn copy_of(&self, index: usize, target: &Target) -> Option<Target> {
         let root = if self.is_events { "properties" } else { "traits" };
-        let has_copy = target.is_delivery() || target.is_at(&["phone", "country"]);
+        let has_copy =
+            target.is_delivery() || target.is_opt_out_tags() || target.is_at(&["phone", "country"]);
         let copy = has_copy.then(|| target.as_member(root, member(&self.names[index])))?;
         let constants = self.constants.iter().map(|(target, _)| target);
         let is_taken =
@@ -119,7 +120,7 @@ impl Columns {
             draft.remarks[before..].iter_mut().for_each(|remark| *remark = named(remark));
             currency = currency.or(target.currency(text));
         }
-        complete_phones(&mut draft);
+        self.complete_phones(&mut draft, record)?;
         let message = &mut draft.message;
         if let Some(code) = currency {
             let stated = object(message, "properties")?.entry("currency").or_insert(code.into());
@@ -133,12 +134,27 @@ impl Columns {
         }
         Ok(draft)
     }
+
+    /// Gives the national numbers of a row the calling code of its country.
+    fn complete_phones(&self, draft: &mut Draft, record: &StringRecord) -> Result<(), String> {
+        let Some(phone) = draft.message.remove("phone") else { return Ok(()) };
+        let mut country = phone["country"].as_str().unwrap_or_default();
+        if let Some(name) = phone["country_column"].as_str().filter(|_| country.is_empty()) {
+            let index = self.names.iter().position(|own| own == name).ok_or_else(|| {
+                let names = self.names.join(", ");
+                format!("phone.country_column: unknown column `{name}`: expected {names}")
+            })?;
+            let text = self.formats.text(record.get(index).unwrap_or_default());
+            country = self.formats.replacement(name, text).unwrap_or(text);
+        }
+        if !country.is_empty() && !is_missing(country) {
+            add_calling_code(draft, country);
+        }
+        Ok(())
+    }
 }
 
-/// Gives the national numbers of a row the calling code of its `phone.country`.
-fn complete_phones(draft: &mut Draft) {
-    let Some(phone) = draft.message.remove("phone") else { return };
-    let Some(text) = phone["country"].as_str().filter(|text| !is_missing(text)) else { return };
+fn add_calling_code(draft: &mut Draft, text: &str) {
     let country = Country::parse(text);
     let mut complete = |value: &mut Value| {
         let Some(number) = value.as_str().filter(|number| is_national(number)) else { return };

@@ -4,7 +4,10 @@
 //! - The absence of an opt-out is no grant.
 //! - A decision with a time of its own becomes an event at that time. A refusal never gets the
 //!   time of a grant: a later grant would then outrank it.
+//! - An opt-out with only a day counts at its end, and a grant at its start.
 
+use acquaint_profile::FactEvent;
+use acquaint_profile::reading::Aliases;
 use serde_json::{Value, json};
 
 use super::csv_target::boolean;
@@ -57,6 +60,49 @@ pub(crate) fn opt_out(message: &mut Members, purpose: &str, time: Value) -> Resu
         *held = time;
     }
     put(message, purpose, false)
+}
+
+/// Whether a status or a tag is a word such as `unsubscribed`.
+pub(crate) fn is_opt_out_word(value: &str) -> bool {
+    WORDS.subscriptions.has(value) && WORDS.refused.has(value)
+}
+
+/// Whether a message is an event such as `Unsubscribed`, or a `Consent Updated` that is no grant.
+pub(crate) fn is_opt_out_event(message: &Members) -> bool {
+    let Some(event) = message.get("event").and_then(Value::as_str) else { return false };
+    let is_grant = message.get("properties").is_some_and(|all| all["granted"] == true);
+    Aliases::default().is_opt_out(event)
+        || FactEvent::of(event) == Some(FactEvent::ConsentUpdated) && !is_grant
+}
+
+/// The purposes that the columns of a row refuse.
+pub(crate) fn refused(message: &Members) -> impl Iterator<Item = &String> {
+    let all = message.get("context").map(|all| &all["consent"]["categoryPreferences"]);
+    let all = all.and_then(Value::as_object).into_iter().flatten();
+    all.filter(|(_, granted)| **granted == false).map(|(purpose, _)| purpose)
+}
+
+/// Lets the opt-outs of a row count at the last moment that their time can mean.
+pub(crate) fn delay_opt_outs(draft: &mut Draft) {
+    let times = std::mem::take(&mut draft.latest);
+    let latest = |message: &Members| times.get(message.get("timestamp")?.as_str()?).cloned();
+    for event in &mut draft.further {
+        if let Some(time) = latest(event).filter(|_| is_opt_out_event(event)) {
+            event.insert("timestamp".to_owned(), time);
+        }
+    }
+    let Some(time) = latest(&draft.message) else { return };
+    if is_opt_out_event(&draft.message) {
+        // Its id stays that of the start of the day, under which an earlier import can have it.
+        draft.stands_for.get_or_insert_with(|| draft.message.clone());
+        draft.message.insert("timestamp".to_owned(), time);
+        return;
+    }
+    // The traits, the grants and the order of the row stay at the start.
+    for purpose in Vec::from_iter(refused(&draft.message).cloned()) {
+        let properties = json!({"purpose": purpose, "granted": false});
+        draft.add_event("Consent Updated", Some(&time), properties);
+    }
 }
 
 /// Moves the decisions with a time of their own to events.

@@ -134,7 +134,7 @@ impl FromStr for Target {
             }
             ["traits" | "properties" | "context" | "item" | "account", _, ..]
             | ["order", "status" | "outcome"]
-            | ["phone", "country"]
+            | ["phone", "country" | "country_column"]
             | ["chat", "question" | "answer"]
             | ["subscription", "status" | "reason"]
             | ["ticket", "status" | "reply_duration"] => (at(&parts), Kind::Text),
@@ -200,8 +200,20 @@ impl Target {
         self.kind == Kind::Time || self.is_delivery()
     }
 
+    /// Whether its cells can have the time of an opt-out.
+    pub(crate) fn may_date_opt_out(&self) -> bool {
+        let is_opt_out = matches!(self.destination, Destination::OptOut(_));
+        self.is_date()
+            && (is_opt_out || self.is_at(&["timestamp"]) || self.is_at(&["consent_time"]))
+    }
+
     pub(crate) fn is_delivery(&self) -> bool {
         self.is_at(&["order", "delivered"])
+    }
+
+    /// Whether it has tags, of which one can be an opt-out.
+    pub(crate) fn is_opt_out_tags(&self) -> bool {
+        matches!(self.destination, Destination::OptOut(_)) && self.kind == Kind::List
     }
 
     /// The target of the same type in a trait or a property.
@@ -269,6 +281,11 @@ impl Target {
                 .iter()
                 .try_for_each(|part| one.put(draft, part, formats));
         }
+        if self.may_date_opt_out()
+            && let Some(latest) = formats.dates.latest(text)
+        {
+            draft.latest.insert(formats.dates.time(text)?, latest.into());
+        }
         let message = &mut draft.message;
         match &self.destination {
             Destination::Identifier(namespace) => put_identifier(message, namespace, text),
@@ -295,6 +312,12 @@ impl Target {
                 Answer::Decided(granted) => consents::put(message, purpose, granted),
                 Answer::Plain(false) | Answer::Undecided => Ok(()),
             },
+            Destination::OptOut(purpose) if self.kind == Kind::List => {
+                match cells::list(text).iter().any(|tag| consents::is_opt_out_word(tag)) {
+                    true => consents::opt_out(message, purpose, Value::Null),
+                    false => Ok(()),
+                }
+            }
             Destination::OptOut(purpose) => match Answer::of(text) {
                 Ok(Answer::Plain(false) | Answer::Decided(true) | Answer::Undecided) => Ok(()),
                 Err(_) if self.is_date() => {

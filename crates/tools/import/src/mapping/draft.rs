@@ -22,6 +22,8 @@ pub(crate) struct Draft {
     pub(crate) further: Vec<Members>,
     /// The id of the customer in the system whose export the table is.
     pub(crate) vendor_id: Option<String>,
+    /// The times of the row that can also mean a later moment, each with that moment.
+    pub(crate) latest: Members,
     /// The values that were left out or kept as text.
     pub(crate) remarks: Vec<String>,
 }

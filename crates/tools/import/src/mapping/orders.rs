@@ -81,6 +81,7 @@ pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
     for mut row in rows {
         products.extend(row.message.remove("item"));
         order.remarks.append(&mut row.remarks);
+        order.latest.append(&mut row.latest);
         merge(&mut order.message, row.message, &mut order.remarks)?;
     }
     let properties = object(&mut order.message, "properties")?;

@@ -117,6 +117,7 @@ impl TableLines {
         draft.has_cells = !self.table.is_members;
         steps::add_all(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
+        consents::delay_opt_outs(&mut draft);
         accounts::add_membership(&mut draft);
         if let Some(vendor) = &self.vendor {
             let mut cells = rows.iter().flat_map(|row| &row.cells);

@@ -8,7 +8,7 @@ use super::question::{Question, constant, map, translation};
 use super::sample::{Column, FEW, is_date};
 use super::statuses::unknown_question;
 use super::{Planner, path};
-use crate::mapping::consents::Answer;
+use crate::mapping::consents::{Answer, is_opt_out_word};
 use crate::mapping::{Kind, Mapping, WORDS, comparable, is_code, member};
 use crate::values::cells::{is_missing, list};
 use crate::warnings::excerpt;
@@ -35,7 +35,7 @@ impl<'a> Planner<'a> {
                 self.check_consent(column, &target);
             }
         }
-        self.warn_of_tags();
+        self.ask_for_tags();
         self.grant_by_file(file);
         self.refuse_by_file(file);
     }
@@ -45,7 +45,7 @@ impl<'a> Planner<'a> {
         let name = &column.name;
         if !WORDS.patterns.status.is_in(name)
             || is_refusal(name)
-            || !column.values().any(is_opt_out)
+            || !column.values().any(is_opt_out_word)
         {
             return None;
         }
@@ -94,12 +94,17 @@ impl<'a> Planner<'a> {
         });
     }
 
-    fn warn_of_tags(&self) {
-        let Some(tags) = self.column("traits.tags") else { return };
-        if let Some(tag) = tags.values().flat_map(list).find(|tag| is_opt_out(tag)) {
-            self.warnings
-                .add(&format!("`{tag}` in `{}` is a tag, and refuses no consent", tags.name));
-        }
+    /// Shops and mail tools without a column of consents mark an opt-out with a tag.
+    fn ask_for_tags(&mut self) {
+        let Some(tags) = self.guessed("traits.tags") else { return };
+        let Some(tag) = tags.values().flat_map(list).find(|tag| is_opt_out_word(tag)) else {
+            return;
+        };
+        let question =
+            Question::new(format!("the tag `{tag}` in `{}` can be an opt-out", tags.name))
+                .or("it refuses marketing by email", [map(tags, &format!("optout.{MAILING}:list"))])
+                .or("it refuses nothing", [map(tags, "traits.tags:list")]);
+        self.questions.push(question);
     }
 
     /// Many mail tools export their opt-outs as a file with nothing but addresses.
@@ -270,10 +275,6 @@ fn purposes_of(target: &str) -> impl Iterator<Item = &str> {
 /// The standard purpose that a name has, by default that of mails.
 fn channel(name: &str) -> String {
     purpose(name).filter(|one| WORDS.purposes.contains_key(one)).unwrap_or(MAILING.to_owned())
-}
-
-fn is_opt_out(value: &str) -> bool {
-    WORDS.subscriptions.has(value) && WORDS.refused.has(value)
 }
 
 fn is_refusal(name: &str) -> bool {

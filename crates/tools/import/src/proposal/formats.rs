@@ -203,11 +203,19 @@ impl<'a> Planner<'a> {
                 .any(|id| self.has(id));
         let has_clock =
             |column: &Column| column.values().filter(is_local).any(|one| one.contains(':'));
-        // Some hours change neither the order of a chat nor the plan of a customer. They can
-        // decide between an opt-out and a grant.
+        // Some hours change neither the order of a chat nor the plan of a customer.
         let is_harmless = matches!(self.kind, Kind::Conversations | Kind::Subscriptions)
             || self.kind == Kind::Mailings && !self.has_opt_outs();
-        if !is_repeatable && !is_harmless && self.column("timestamp").is_some_and(has_clock) {
+        let counts_again =
+            !is_repeatable && !is_harmless && self.column("timestamp").is_some_and(has_clock);
+        // They can decide between an opt-out and a grant.
+        let of_opt_outs = columns.iter().find(|(_, column, target)| {
+            has_clock(column) && !names_utc(column) && self.dates_opt_out(target)
+        });
+        if counts_again || of_opt_outs.is_some() {
+            let reason = of_opt_outs.map_or(reason, |(_, column, _)| {
+                format!("the times of opt-outs in `{}` have no offset", column.name)
+            });
             let question = Question::new(reason).or("UTC", [("--timezone", "UTC".to_owned())]);
             self.questions.push(question.or_text("--timezone", "", "ZONE"));
             return false;

@@ -14,8 +14,10 @@ mod consents;
 mod events;
 mod formats;
 mod kinds;
+mod opt_out_times;
 mod orders;
 mod people;
+mod phones;
 mod question;
 mod rare_rows;
 mod sample;
@@ -98,6 +100,7 @@ struct Planner<'a> {
     is_kind_assumed: bool,
     /// The evidence against that assumption.
     doubt: Option<String>,
+    is_snapshot: bool,
     /// The lines of each order that has several, without credits.
     orders: Vec<Vec<u64>>,
     /// By column.
@@ -141,6 +144,7 @@ impl Proposal {
             kind: kinds[0],
             is_kind_assumed: given_kind.is_none() && kinds == [Kind::Contacts],
             doubt: None,
+            is_snapshot: settings.snapshot.is_some(),
             is_given: targets.iter().map(Option::is_some).collect(),
             taken: Vec::new(),
             orders: Vec::new(),

@@ -5,17 +5,15 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Planner;
-use super::question::{Question, map};
+use super::question::Question;
 use super::sample::Column;
 use crate::mapping::{Kind, Target, WORDS, boolean, is_code};
 use crate::tables::is_address;
 use crate::values::cells::whole;
-use crate::values::phones::{Country, is_national};
 use crate::warnings::excerpt;
 
 /// The different values up to which a column can have tiers in place of ids.
 const TIERS_MAX: usize = 12;
-const PHONE_COUNTRY: &str = "phone.country";
 
 impl<'a> Planner<'a> {
     pub(super) fn map_people(&mut self) {
@@ -79,58 +77,6 @@ impl<'a> Planner<'a> {
             && (2 * words > column.values().count()
                 || different < column.cells.len() && column.values().all(is_digit)
                 || owners.any(|owners| is_shared(column, owners)))
-    }
-
-    /// Finds the country of national phone numbers. The country of an address is only named.
-    pub(super) fn map_phone_country(&mut self) {
-        let mut phones = self.sample.columns.iter().zip(&self.targets).filter(|(_, target)| {
-            target.as_deref().is_some_and(|target| super::path(target) == "traits.phone")
-        });
-        let national = phones.find(|(column, _)| column.values().any(is_national));
-        let Some((phone, _)) = national.filter(|_| !self.has(PHONE_COUNTRY)) else { return };
-        let patterns = &WORDS.patterns;
-        let mut countries = self.unmapped();
-        countries.retain(|(_, column)| {
-            column.mostly(|value| Country::parse(value).is_some())
-                && !patterns.stranger.is_in(&column.name)
-        });
-        let has_codes = |column: &Column| column.values().any(|one| one.starts_with('+'));
-        let has_digits = |column: &Column| column.mostly(|one| one.contains(char::is_numeric));
-        // A calling code is better evidence than the letters of a country.
-        countries.sort_by_key(|(_, column)| !has_digits(column));
-        let find = |is_it: &dyn Fn(&Column) -> bool| countries.iter().find(|(_, one)| is_it(one));
-        let is_country = |column: &Column| patterns.country.is_in(&column.name);
-        let is_named = |column: &Column| {
-            patterns.calling_code.is_in(&column.name) || is_country(column) && has_codes(column)
-        };
-        let is_doubtful = |column: &Column| {
-            has_codes(column)
-                || is_country(column) && has_digits(column) && !patterns.id.is_in(&column.name)
-        };
-        let lack = format!("`{}` has numbers without a calling code", phone.name);
-        let codes = countries.iter().filter(|(_, one)| is_named(one) && has_digits(one));
-        if let [(_, one), (_, other), ..] = Vec::from_iter(codes)[..] {
-            // Each belongs to another phone, and a row has one country.
-            self.warnings.add(&format!(
-                "{lack}, which count for the workspace's country; if one of `{}` and `{}` holds for \
-                 all phones, map it to {PHONE_COUNTRY}",
-                one.name, other.name
-            ));
-        } else if let Some((index, column)) = find(&is_named) {
-            self.assign(*index, PHONE_COUNTRY);
-            self.warnings.add(&format!("{lack}, and takes it from `{}`", column.name));
-        } else if let Some((_, column)) = find(&is_doubtful) {
-            let question = Question::new(format!("{lack}, which `{}` can have", column.name))
-                .or("it is the calling code", [map(column, PHONE_COUNTRY)])
-                .or("the numbers are of the workspace's country", [self.as_plain(column)]);
-            self.questions.push(question);
-        } else if let Some((_, column)) = find(&|one| is_country(one) && !has_digits(one)) {
-            self.warnings.add(&format!(
-                "{lack}, which count for the workspace's country; if `{}` has theirs, map it to \
-                 {PHONE_COUNTRY}",
-                column.name
-            ));
-        }
     }
 
     /// Says how contacts become members. It does not guess: members see each other's tickets, and

@@ -9,7 +9,7 @@
 //!   leaves out is an error.
 
 use jiff::civil::{Date, DateTime, Time};
-use jiff::tz::{AmbiguousOffset, TimeZone};
+use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
 
 use super::date_spellings::{full_year, plain};
 
@@ -47,13 +47,7 @@ impl Dates {
         if text.parse::<jiff::Timestamp>().is_ok() {
             return Ok(text.to_owned());
         }
-        let (local, offset) = match self.local(text, text) {
-            Ok(local) => (local, None),
-            Err(error) => {
-                let (plain, offset) = plain(text).ok_or(error)?;
-                (self.local(&plain, text)?, offset)
-            }
-        };
+        let (local, offset) = self.local_and_offset(text)?;
         if let Some(offset) = offset {
             return Ok(offset.to_timestamp(local).map_err(|_| invalid(text))?.to_string());
         }
@@ -68,6 +62,28 @@ impl Dates {
         }
         let moment = moments.earlier().map_err(|_| invalid(text))?;
         Ok(moment.to_string())
+    }
+
+    /// The last moment that a text can mean, if that is not its [`time`](Self::time): the end of a
+    /// day without a clock time, or the second pass of a repeated hour.
+    pub(crate) fn latest(&self, text: &str) -> Option<String> {
+        let zone = self.zone.as_ref().filter(|_| text.parse::<jiff::Timestamp>().is_err())?;
+        let (local, None) = self.local_and_offset(text).ok()? else { return None };
+        // Spreadsheets and databases write a day as its midnight.
+        let is_day = local.time() == Time::midnight();
+        let last = if is_day { local.date().at(23, 59, 59, 999_000_000) } else { local };
+        let moments = zone.to_ambiguous_timestamp(last);
+        if !is_day && !matches!(moments.offset(), AmbiguousOffset::Fold { .. }) {
+            return None;
+        }
+        Some(moments.later().ok()?.to_string())
+    }
+
+    fn local_and_offset(&self, text: &str) -> Result<(DateTime, Option<Offset>), String> {
+        self.local(text, text).map(|local| (local, None)).or_else(|error| {
+            let (plain, offset) = plain(text).ok_or(error)?;
+            Ok((self.local(&plain, text)?, offset))
+        })
     }
 
     /// A date as `2025-10-31`. The time after it is left out.

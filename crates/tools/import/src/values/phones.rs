@@ -1,8 +1,23 @@
 //! Phone numbers whose country is in another cell.
 
+use std::collections::{BTreeMap, HashMap};
+use std::sync::LazyLock;
+
 use acquaint_profile::{Identifier, NamespaceSpec, Region};
 
 use super::cells::{NAMESPACES, whole};
+
+/// The regions by their names in lower-case ASCII letters.
+static NAMES: LazyLock<HashMap<String, Region>> = LazyLock::new(|| {
+    let text = include_str!("../../../../../config/import/countries.toml");
+    let all: BTreeMap<String, String> = toml::from_str(text).expect("the countries are valid");
+    let mut regions = HashMap::new();
+    for (code, names) in all {
+        let Ok(region) = code.parse::<Region>() else { continue };
+        regions.extend(names.split(' ').map(|name| (name.to_owned(), region)));
+    }
+    regions
+});
 
 /// The country of a phone number.
 pub(crate) enum Country {
@@ -12,7 +27,7 @@ pub(crate) enum Country {
 }
 
 impl Country {
-    /// Reads `+44`, `0044`, `44`, `44.0` or `GB`.
+    /// Reads `+44`, `0044`, `44`, `44.0`, `GB`, `GBR` or `United Kingdom`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = whole(text);
         let code = text.strip_prefix('+').or(text.strip_prefix("00")).unwrap_or(text);
@@ -22,7 +37,19 @@ impl Country {
             return Some(Self::Code(code.to_owned()));
         }
         let letters = if text.eq_ignore_ascii_case("UK") { "GB" } else { text };
-        letters.parse().ok().map(Self::Region)
+        let by_name = || {
+            let mut name = any_ascii::any_ascii(text).replace('&', "and").to_ascii_lowercase();
+            name.retain(|character| character.is_ascii_alphanumeric());
+            NAMES.get(&name).copied()
+        };
+        letters.parse().ok().or_else(by_name).map(Self::Region)
+    }
+
+    /// Whether a national number fits the numbering plan of the country, and not only its lengths.
+    pub(crate) fn has(&self, number: &str) -> bool {
+        let whole = self.complete(number).unwrap_or_default();
+        let digits = whole.split(' ').next().unwrap_or_default();
+        phonenumber::parse(None, digits).is_ok_and(|parsed| parsed.is_valid())
     }
 
     /// A national number with the calling code; none if the country cannot have it.
