@@ -60,7 +60,7 @@ async function main() {
   });
   // Operations of one section can depend on each other, but sections do not: two pages share them.
   let next = 0;
-  const work = async () => {
+  const open = async () => {
     const page = await browser.newPage();
     // The limit detects a page that hangs. On busy cores, an operation can take over ten seconds.
     page.setDefaultTimeout(60_000);
@@ -71,16 +71,36 @@ async function main() {
     });
     await page.goto(address.href);
     await page.locator(".opblock").first().waitFor();
-    const sections = await page.locator(".opblock-tag-section").all();
+    return page;
+  };
+  const keys = (page) => page.locator('[data-path="/v1/keys"]');
+  const work = async () => {
+    const page = await open();
+    const sections = await page.locator(".opblock-tag-section", { hasNot: keys(page) }).all();
     while (next < sections.length) {
-      const section = sections[next++];
-      for (const block of await section.locator(".opblock").all()) {
+      for (const block of await sections[next++].locator(".opblock").all()) {
         await execute(block);
       }
     }
+    return page;
+  };
+  // The first key closes the node, so its section comes last, and goes on with the new token.
+  const executeKeys = async (page) => {
+    let authorized = Promise.resolve();
+    page.on("response", (response) => {
+      if (response.status() !== 201 || !response.url().endsWith("/v1/keys")) return;
+      authorized = response.json().then(({ administrator }) =>
+        page.setExtraHTTPHeaders({ authorization: `Bearer ${administrator.secret}` }));
+    });
+    const section = page.locator(".opblock-tag-section", { has: keys(page) });
+    for (const block of await section.locator(".opblock").all()) {
+      await execute(block);
+      await authorized;
+    }
   };
   try {
-    await Promise.all([work(), work()]);
+    const [page] = await Promise.all([work(), work()]);
+    await executeKeys(page);
   } finally {
     await browser.close();
   }

@@ -1,4 +1,4 @@
-//! The program says which secrets are published or still valid, and its advice ends them.
+//! The program says which secrets are published, and an edit of the file ends them.
 
 #![allow(clippy::unwrap_used)]
 
@@ -7,7 +7,6 @@ use std::process::Command;
 use acquaint_testing::{Server, ServerOptions, binary};
 
 const PUBLISHED: &str = "operator-0000-change-me";
-const ROTATE: &str = "key rotate operator --overlap 0s";
 
 /// A node whose token `operator` has the secret in the file `token`.
 const OPTIONS: ServerOptions = ServerOptions {
@@ -47,39 +46,26 @@ fn a_reachable_store_is_not_created_with_a_published_secret() {
 }
 
 #[tokio::test]
-async fn a_changed_secret_is_reported_until_the_named_command_ends_the_old_one() {
+async fn a_reload_ends_a_replaced_secret() {
     let mut server = Server::prepare(&OPTIONS);
     let file = server.dir().join("token");
     std::fs::write(&file, PUBLISHED).unwrap();
     server.restart().await;
     assert_eq!(server.log().matches("accepts a published secret").count(), 1);
+    let accepts = |token| run(server.command().env("ACQUAINT_TOKEN", token), "key list").0 == 0;
+    assert!(accepts(PUBLISHED));
 
     std::fs::write(&file, "a-secret-of-our-own").unwrap();
     let (_, reloaded) = run(&mut server.command(), "config reload");
-    server.stop().await;
-    let earlier = server.log().len();
-    server.restart().await;
+    assert!(reloaded.contains("workspace.token (not shown) (not shown) now"), "{reloaded}");
+    assert!(!accepts(PUBLISHED) && accepts("a-secret-of-our-own"));
     let (_, doctor) = run(&mut server.command(), "identity doctor");
-    for said in [&reloaded, &server.log()[earlier..], &doctor] {
-        for part in
-            ["accepts a published secret", "is still valid", &format!("`acquaint {ROTATE}`")]
-        {
-            assert!(said.contains(part) && !said.contains(PUBLISHED), "{part}: {said}");
-        }
-    }
+    assert!(!reloaded.contains("warning") && !doctor.contains("warning"), "{reloaded} {doctor}");
 
-    let as_published = || {
-        let mut command = server.command();
-        command.env("ACQUAINT_TOKEN", PUBLISHED);
-        command
-    };
-    let rotated = as_published().args(ROTATE.split(' ')).output().unwrap();
-    std::fs::write(&file, rotated.stdout).unwrap();
-    assert_ne!(run(&mut as_published(), "key list").0, 0);
-    let listed = run(server.command().env_remove("ACQUAINT_TOKEN"), "key list --token-file token");
-    assert_eq!(listed.0, 0, "{}", listed.1);
-    for arguments in ["config reload", "identity doctor"] {
-        let (code, said) = run(&mut server.command(), arguments);
-        assert!(code == 0 && !said.contains("warning"), "{said}");
-    }
+    // An edit that cannot be applied changes nothing.
+    let arguments = "key create desk --scope export".split(' ');
+    std::fs::write(&file, server.command().args(arguments).output().unwrap().stdout).unwrap();
+    let (code, said) = run(&mut server.command(), "config reload");
+    assert!(code != 0 && said.contains("its secret belongs to the key `desk`"), "{said}");
+    assert!(accepts("a-secret-of-our-own"));
 }

@@ -210,3 +210,21 @@ async fn a_recovery_applies_the_ledger_or_says_that_it_was_not_read() {
     assert_eq!(receipt(&survivor, 0).await["status"], "in_progress");
     assert!(!accepts(&survivor, &desk).await);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_revoked_key_of_the_file_stays_ended_at_a_point_before_it() {
+    const DESK: &str = "token = 'secret-of-the-desk'\nscopes = ['profiles:read']";
+    let mut target = Target::new();
+    let (server, before) = with_customers(&target).await;
+    let lines = format!("\n[[workspace.token]]\nname = 'desk'\n{DESK}\n");
+    let path = server.dir().join("acquaint.toml");
+    fs::write(&path, fs::read_to_string(&path).unwrap() + &lines).unwrap();
+    succeeds(at(&server, "config reload"));
+    assert!(accepts(&server, "secret-of-the-desk").await);
+    succeeds(at(&server, "key revoke desk"));
+    next_point(&server).await;
+
+    target.workspace = lines.leak();
+    let restored = target.restore(&before, 2).await;
+    assert!(!accepts(&restored, "secret-of-the-desk").await);
+}

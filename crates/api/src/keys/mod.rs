@@ -85,6 +85,8 @@ pub enum KeyState {
     Expired,
     /// It was until it was revoked.
     Revoked,
+    /// It was until it was removed from the configuration file.
+    Removed,
 }
 
 impl KeyState {
@@ -94,6 +96,7 @@ impl KeyState {
             Self::Valid => "valid",
             Self::Expired => "expired",
             Self::Revoked => "revoked",
+            Self::Removed => "removed",
         }
     }
 }
@@ -144,5 +147,18 @@ pub struct KeySecretBody {
     /// The key.
     pub key: KeyBody,
     /// The secret. Only its digest is stored.
+    pub secret: String,
+    /// The token that comes with the first key of a cluster, unless that key can manage the cluster
+    /// and never expires. From now on, every request needs a key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub administrator: Option<AdministratorBody>,
+}
+
+/// A token with every scope. Its secret is never shown again.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct AdministratorBody {
+    /// The id of the token.
+    pub id: String,
+    /// Its secret.
     pub secret: String,
 }

@@ -312,12 +312,10 @@ impl Default for LogConfig {
 }
 
 impl Config {
-    /// Whether the configuration has no write key and no token. A cluster that never had any
-    /// requires none, and then only this machine has access.
+    /// Whether the configuration has no key of any kind. A cluster that never had any requires
+    /// none, and then only this machine has access.
     pub fn is_open(&self) -> bool {
-        self.workspaces
-            .iter()
-            .all(|workspace| workspace.write_keys.is_empty() && workspace.tokens.is_empty())
+        self.workspaces.iter().all(|workspace| workspace.credentials().next().is_none())
     }
 
     /// Warnings for the operator at the start, one sentence each.

@@ -2,7 +2,7 @@
 //!
 //! - It is read together with the configuration, so `config check` finds the same errors as a
 //!   start.
-//! - The first start imports it into the registry. Afterwards the policy is changed at run time.
+//! - A start or a reload brings an edited file into the registry.
 
 use std::path::{Path, PathBuf};
 

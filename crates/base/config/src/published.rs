@@ -99,7 +99,7 @@ impl Config {
         let message = format!(
             "cannot create a store: {address} is reachable from other machines, and {published}: \
              replace each with the output of `openssl rand -hex 32`, or a connector's with the \
-             secret that its system shows; `acquaint key rotate` replaces a key of an existing store"
+             secret that its system shows"
         );
         Err(ConfigError::Conflict { key, message })
     }

@@ -1,5 +1,7 @@
 //! A configuration as a list of keys, and the keys that can change while a node runs.
 
+use std::collections::BTreeSet;
+
 use acquaint_api::cluster::{SettingBody, SettingChange, TakesEffect};
 use toml::{Table, Value};
 
@@ -114,6 +116,27 @@ impl Config {
             workspace.annotation = annotation;
         }
         has_changed.then(|| hidden_change("workspace.annotation", TakesEffect::Reload))
+    }
+
+    /// Takes the keys, privacy policies and quotas of the workspaces from another configuration,
+    /// and returns their changes. A workspace that it lacks loses its keys.
+    pub fn reload_access(&mut self, other: &Self) -> Vec<SettingChange> {
+        let mut changed = BTreeSet::new();
+        for workspace in &mut self.workspaces {
+            let new = other.workspaces.iter().find(|new| new.name == workspace.name);
+            macro_rules! take {
+                ($($field:ident as $key:literal),*) => {$(
+                    let value = new.map(|new| new.$field.clone()).unwrap_or_default();
+                    if workspace.$field != value {
+                        changed.insert(concat!("workspace.", $key));
+                        workspace.$field = value;
+                    }
+                )*};
+            }
+            take!(write_keys as "write_key", tokens as "token");
+            take!(identity_secrets as "identity_secrets", privacy as "privacy", quotas as "quotas");
+        }
+        changed.into_iter().map(|key| hidden_change(key, TakesEffect::Reload)).collect()
     }
 
     /// The change of the workspaces, if there is one.

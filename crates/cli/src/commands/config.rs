@@ -98,10 +98,7 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
         config.check_first_start()?;
     }
     if let Some(published) = config.published_secrets() {
-        eprintln!(
-            "warning: {published}: before the first start, replace each with the output of \
-             `openssl rand -hex 32`; afterwards a key stays valid until `acquaint key rotate`"
-        );
+        eprintln!("warning: {published}: replace each with the output of `openssl rand -hex 32`");
     }
     for warning in config.warnings() {
         eprintln!("warning: {warning}");
@@ -115,6 +112,7 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
         let mut changes = earlier_settings.changes_to(&settings);
         changes.extend(earlier.reload_connectors(&config));
         changes.extend(earlier.reload_annotation(&config));
+        changes.extend(earlier.reload_access(&config));
         changes.extend(earlier.change_of_workspaces(&config));
         return explain(&changes, "at a reload", check.json);
     }

@@ -135,7 +135,7 @@ fn check_open_files(config: &Config) -> Result<(), StartError> {
 /// Reads the configuration again at each signal.
 async fn reload_at(mut signals: Signal, node: Weak<Node>) {
     while let Some(node) = signals.recv().await.and_then(|()| node.upgrade()) {
-        if let Err(error) = node.reload() {
+        if let Err(error) = node.reload().await {
             tracing::error!("{error}");
         }
     }

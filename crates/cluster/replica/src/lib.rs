@@ -44,6 +44,7 @@ pub use local::freshness::{Freshness, ReadGuarantee};
 pub use local::{LocalReplica, STOPPING};
 pub use machine::anchors::AnchorsMachine;
 pub use machine::audit::extent as audit_extent;
+pub use machine::configured_keys::changed_secrets;
 pub use machine::detached::detached_machine;
 pub use machine::layout::{layout, layout_plan, site};
 pub use machine::lifecycle::scrubs;

@@ -3,7 +3,7 @@
 //! - The copy is replaced as a whole after each write of the registry.
 //! - Write keys and tokens are stored as digests only. The lookup compares digests, so its duration
 //!   reveals nothing about a key.
-//! - Each start creates the workspaces of the configuration that are missing, with their keys.
+//! - Each start creates the workspaces of the configuration that are missing.
 //!   Secret, region and namespaces of a workspace are fixed, and a difference is an error.
 //! - Each key records the hour of its latest use. A worker writes it to the registry.
 
@@ -115,7 +115,8 @@ impl Workspaces {
             }
             table.keys.insert(digest, holder);
         }
-        table.is_open = !table.keys.values().any(Holder::closes);
+        table.is_open =
+            table.keys.values().all(|key| key.row.workspace == AccessKeyRow::NO_WORKSPACE);
         let mut quotas = BTreeMap::new();
         let range = KeyRange::quotas();
         for (key, row) in view.scan::<QuotasRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
@@ -251,8 +252,7 @@ impl Workspaces {
         WorkspaceId(last.map_or(1, |(id, _)| id.0 + 1))
     }
 
-    /// Whether callers need no key: there never was one of the configuration, nor one that can
-    /// create others.
+    /// Whether callers need no key: the cluster never had one.
     pub fn are_open(&self) -> bool {
         self.table.load().is_open
     }
@@ -262,6 +262,11 @@ impl Workspaces {
         let table = self.table.load();
         let keys = table.keys.iter().filter(|(_, holder)| holder.row.workspace == workspace);
         keys.map(|(digest, holder)| (*digest, holder.current())).collect()
+    }
+
+    /// The secrets of the access keys of all workspaces.
+    pub fn all_access_keys(&self) -> BTreeMap<KeyDigest, AccessKeyRow> {
+        self.table.load().keys.iter().map(|(digest, holder)| (*digest, holder.current())).collect()
     }
 
     /// The hours in which keys were used, if the registry does not have them yet.
@@ -298,7 +303,10 @@ impl Workspaces {
         let table = self.table.load();
         let holder = table.keys.get(&key)?;
         let now = now().0;
-        if !is_of_kind(&holder.row.right) || !holder.row.is_valid(now) {
+        if !is_of_kind(&holder.row.right)
+            || !holder.row.is_valid(now)
+            || holder.row.workspace == AccessKeyRow::NO_WORKSPACE
+        {
             return None;
         }
         let hour = now - now.rem_euclid(HOUR_MS);
@@ -333,18 +341,6 @@ impl Holder {
         };
         let used_ms = AtomicI64::new(row.used_ms.unwrap_or(i64::MIN));
         Self { row, caller, used_ms }
-    }
-
-    /// Whether callers need keys from this one on. A write key for a first test page does not lock
-    /// its author out.
-    fn closes(&self) -> bool {
-        match &self.row.right {
-            AccessRight::Write(_) => self.row.created_ms.is_none(),
-            AccessRight::Token(scopes) => {
-                self.row.created_ms.is_none() || Scope::can_create_keys(scopes)
-            }
-            AccessRight::VerifyLogins(_) => false,
-        }
     }
 
     /// The row with the latest use.

@@ -3,15 +3,18 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
-use acquaint_access::{Caller, ISSUED_PREFIX, Scope};
+use acquaint_access::{Caller, ISSUED_PREFIX, Scope, now};
 use acquaint_identity::Trust;
 use acquaint_profile::Interaction;
+use acquaint_storage::KeyDigest;
 use data_encoding::HEXLOWER;
 use sha2::{Digest, Sha256};
 
 use crate::Node;
 use crate::node::DEFAULT_WORKSPACE;
 
+/// The source of callers without a key.
+pub(crate) const ANONYMOUS: &str = "anonymous";
 /// The scopes of callers without a key.
 static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
     LazyLock::new(|| Arc::new(Scope::unrestricted().collect()));
@@ -27,6 +30,12 @@ impl Node {
         let holder = self.holder_of_customer_token(token);
         let holder = holder.or_else(|| self.local.workspaces().holder_of_token(token));
         holder.or_else(|| self.holder_of_issued(token))
+    }
+
+    /// Whether a command has revoked or rotated this secret, as far as this node knows.
+    pub fn is_ended_by_command(&self, secret: &str) -> bool {
+        let row = self.local.workspaces().all_access_keys().remove(&KeyDigest::of(secret));
+        row.is_some_and(|row| !row.is_valid(now().0) && !row.is_removed())
     }
 
     /// The reason why a token is none of the OAuth issuer, if there is an issuer.
@@ -46,7 +55,7 @@ impl Node {
         let name = configured.map_or(DEFAULT_WORKSPACE, |workspace| workspace.name.as_str());
         Some(Caller {
             workspace: self.local.workspaces().by_name(name)?.id,
-            source: "anonymous".to_owned(),
+            source: ANONYMOUS.to_owned(),
             trust: Trust::Server,
             scopes: Arc::clone(&ALL_SCOPES),
             purposes: Arc::default(),

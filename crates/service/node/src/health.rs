@@ -45,7 +45,8 @@ impl Node {
             false => problems.extend(reach.problems()),
         }
         if !self.is_ready() {
-            problems.push(NOT_READY.to_owned());
+            let unfit = self.unfit_configuration.lock().clone();
+            problems.push(unfit.unwrap_or_else(|| NOT_READY.to_owned()));
         }
         let serves = works && self.is_ready() && reach.serves() && !is_removed;
         if self.local.is_stopping() {

@@ -76,6 +76,11 @@ pub struct Node {
     pub lifecycle: Arc<Lifecycle>,
     pub(crate) connectors: Connectors,
     pub(crate) reloads: Mutex<Reloads>,
+    /// Whether the start has applied the keys of the file. It is locked while a file is read and
+    /// applied, so that an older one never follows a newer.
+    pub(crate) is_following: tokio::sync::Mutex<bool>,
+    /// The reason why a member of a cluster cannot start with its configuration.
+    pub(crate) unfit_configuration: Mutex<Option<String>>,
     /// 1 if the last reload found an invalid configuration, else 0.
     pub(crate) reload_failed: IntGauge,
     /// 1 for each member that has a name. The command line reads the names from it.
@@ -144,6 +149,8 @@ impl Node {
             segments,
             backup,
             reloads,
+            is_following: tokio::sync::Mutex::default(),
+            unfit_configuration: Mutex::default(),
             capacity_bytes,
             issuer,
             token_keys: TokenKeys::default(),

@@ -86,7 +86,7 @@ pub struct WorkspaceConfig {
     /// The search for duplicates.
     #[serde(default)]
     pub duplicates: DuplicatesConfig,
-    /// The first quotas.
+    /// The quotas.
     #[serde(default)]
     pub quotas: QuotasConfig,
     /// The reads in the audit log.
@@ -112,7 +112,7 @@ impl AuditReadsConfig {
     }
 }
 
-/// The first quotas of a workspace in the whole cluster. 0 is no limit.
+/// The quotas of a workspace in the whole cluster. 0 is no limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct QuotasConfig {

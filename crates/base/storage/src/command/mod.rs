@@ -10,6 +10,7 @@ mod anchors;
 mod annotate;
 mod annotator;
 mod caused;
+mod configured_keys;
 mod identity;
 mod joined;
 mod lifecycle;
@@ -23,6 +24,7 @@ pub use anchors::{
 pub use annotate::{ANNOTATION_COMMANDS, Annotate, Original};
 pub use annotator::{AnnotatorChange, AnnotatorReport, AnnotatorRow, HistoryPass, TextCounts};
 pub use caused::{CAUSE_COMMANDS, Caused};
+pub use configured_keys::{ConfiguredKey, ConfiguredKeys};
 pub use identity::{
     IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
 };

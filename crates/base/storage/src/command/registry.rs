@@ -103,8 +103,7 @@ pub enum RegistryCommand {
         /// The key of the unused token of a new node.
         token: Option<[u8; 32]>,
     },
-    /// Adds the access keys of a configuration. A workspace that has a key, or had one, keeps its
-    /// own.
+    /// Adds the first access keys of workspaces. One that has a key, or had one, keeps its own.
     ImportAccessKeys(Vec<(KeyDigest, AccessKeyRow)>),
     /// Adds an access key. Its id must be new in the workspace.
     CreateAccessKey {
@@ -290,6 +289,8 @@ pub enum RegistryCommand {
         /// The workspace.
         workspace: WorkspaceId,
     },
+    /// Gives access keys the secrets and rights that a configuration file has for them.
+    ConfigureAccessKeys(super::ConfiguredKeys),
 }
 
 /// A change of the deliveries to a webhook.
@@ -424,6 +425,7 @@ impl Command for RegistryCommand {
             | Self::AdmitWithToken { .. }
             | Self::BindCertificate { .. }
             | Self::ImportAccessKeys(_)
+            | Self::ConfigureAccessKeys(_)
             | Self::CreateAccessKey { .. }
             | Self::RotateAccessKey { .. }
             | Self::RevokeAccessKey { .. }

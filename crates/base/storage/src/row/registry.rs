@@ -77,7 +77,8 @@ pub struct AccessKeyRow {
     pub purposes: BTreeSet<String>,
     /// The average number of messages per second on each node. 0 is the limit of the configuration.
     pub messages_per_second: u32,
-    /// The time of creation, in milliseconds since 1970. None for a key of the configuration.
+    /// The time of creation, in milliseconds since 1970. None if a configuration file has the
+    /// secret, or had it.
     pub created_ms: Option<i64>,
     /// The time from which the secret is refused, in milliseconds since 1970.
     pub expires_ms: Option<i64>,
@@ -88,6 +89,12 @@ pub struct AccessKeyRow {
 }
 
 impl AccessKeyRow {
+    /// The expiry of a secret that was removed from the configuration file. It is the only end
+    /// that the file can take back.
+    pub const REMOVED_MS: i64 = 0;
+    /// The workspace of an ended secret whose key is newer than the point of a restore.
+    pub const NO_WORKSPACE: WorkspaceId = WorkspaceId(0);
+
     /// A key without an expiry, with its id as the label.
     #[must_use]
     pub fn new(workspace: WorkspaceId, id: impl Into<String>, right: AccessRight) -> Self {
@@ -110,6 +117,36 @@ impl AccessKeyRow {
     #[must_use]
     pub fn is_valid(&self, at_ms: i64) -> bool {
         self.revoked_ms.is_none() && self.expires_ms.is_none_or(|expires| at_ms < expires)
+    }
+
+    /// Whether a configuration file has the secret, or had it. Its key then follows the file.
+    #[must_use]
+    pub fn is_configured(&self) -> bool {
+        self.created_ms.is_none()
+    }
+
+    /// Whether the secret has ended only because the configuration file no longer has it.
+    #[must_use]
+    pub fn is_removed(&self) -> bool {
+        self.revoked_ms.is_none() && self.expires_ms == Some(Self::REMOVED_MS)
+    }
+
+    /// The row that describes a key, among those of its secrets. It has the rights and the expiry
+    /// of the key. The others have the end of their rotation.
+    pub fn present<'a>(rows: impl IntoIterator<Item = &'a Self>) -> Option<&'a Self> {
+        rows.into_iter().max_by_key(|row| {
+            (row.revoked_ms.is_none(), row.expires_ms.is_none(), row.created_ms, row.expires_ms)
+        })
+    }
+
+    /// The same row after a revocation. An earlier one keeps its time.
+    #[must_use]
+    pub fn revoked(mut self, at_ms: i64) -> Self {
+        self.revoked_ms.get_or_insert(at_ms);
+        if let AccessRight::VerifyLogins(secret) = &mut self.right {
+            *secret = IdentitySecret::new("");
+        }
+        self
     }
 }
 

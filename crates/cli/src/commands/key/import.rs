@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::keys::{KeyKind, NewKeyBody};
-use acquaint_node::config::{Secret, TrustClass, WorkspaceConfig};
+use acquaint_node::config::{Scope, Secret, TrustClass, WorkspaceConfig};
 use anyhow::bail;
 use clap::Args;
 
@@ -35,7 +35,7 @@ pub(super) async fn run(arguments: &Import) -> anyhow::Result<()> {
     let Some(workspace) = chosen else {
         bail!("--workspace: expected one of the workspaces of the file: {}", names.join(", "));
     };
-    let client = arguments.connection.client()?;
+    let mut client = arguments.connection.client()?;
     let known: BTreeSet<String> = client.keys().await?.keys.into_iter().map(|key| key.id).collect();
     let (mut created, mut skipped) = (0, 0);
     for key in keys(workspace) {
@@ -43,7 +43,17 @@ pub(super) async fn run(arguments: &Import) -> anyhow::Result<()> {
             skipped += 1;
             continue;
         }
-        client.create_key(&key).await?;
+        let was_anonymous = known.is_empty() && created == 0;
+        let new = client.create_key(&key).await?;
+        super::print_administrator(&new);
+        // The first key closes the cluster, so the others need a token.
+        if let Some(administrator) = new.administrator {
+            client = client.with_token(Some(administrator.secret));
+        } else if was_anonymous
+            && key.scopes.iter().any(|scope| scope == Scope::ClusterAdmin.as_str())
+        {
+            client = client.with_token(Some(new.secret));
+        }
         created += 1;
     }
     terminal::print(&format!(

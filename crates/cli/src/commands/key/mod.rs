@@ -5,7 +5,9 @@
 
 mod import;
 
-use acquaint_api::keys::{KeyBody, KeyKind, KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
+use acquaint_api::keys::{
+    AdministratorBody, KeyBody, KeyKind, KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody,
+};
 use clap::{Args, Subcommand, ValueEnum};
 
 use crate::connect::Connection;
@@ -148,7 +150,21 @@ fn print_secret(created: &KeySecretBody, what: &str) -> anyhow::Result<()> {
     let id = printable(&created.key.id);
     eprintln!("{what} {id}; store its secret now, since it is not shown again:");
     terminal::print(&format!("{}\n", created.secret))?;
+    print_administrator(created);
     Ok(())
+}
+
+/// Hands over the token that comes with the first key. Standard output has only the asked secret,
+/// because a script can put that into a page.
+fn print_administrator(created: &KeySecretBody) {
+    if let Some(AdministratorBody { id, secret }) = &created.administrator {
+        eprintln!(
+            "this is the first key, so every request needs one from now on; the token `{}` has \
+             every scope, and is not shown again either:\nexport ACQUAINT_TOKEN={}",
+            printable(id),
+            printable(secret)
+        );
+    }
 }
 
 /// Parses a time of whole seconds, minutes, hours or days.

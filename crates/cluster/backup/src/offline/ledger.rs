@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_storage::row::AccessKeyRow;
+use acquaint_storage::row::{AccessKeyRow, AccessRight};
 use acquaint_storage::{GroupId, Key, Read};
 
 use super::Offline;
@@ -33,16 +33,24 @@ impl Offline {
 
     /// Gives each key the earliest end that any ledger has. Returns the ids of the changed ones.
     fn end_keys(&self, marks: Vec<Mark>) -> Result<BTreeSet<String>, Error> {
-        let earliest = |one: Option<i64>, other| one.into_iter().chain(other).min();
+        // A file can take a removal back, so the end that a command has set comes before it.
+        let order = |end: &i64| (*end == AccessKeyRow::REMOVED_MS, *end);
+        let earliest = |one: Option<i64>, other| one.into_iter().chain(other).min_by_key(order);
         let (mut batch, mut ended) = (self.store.batch(GroupId::Registry), BTreeSet::new());
         for mark in marks {
             let Mark::KeyEnded { digest, revoked_ms, expires_ms } = mark else { continue };
             let key = Key::AccessKey { digest };
-            let Some(row) = batch.get::<AccessKeyRow>(&key)? else { continue };
+            // The key can be newer than the restored rows, and the file can still have its secret.
+            let row = batch.get::<AccessKeyRow>(&key)?.unwrap_or_else(|| {
+                let right = AccessRight::Token(BTreeSet::new());
+                AccessKeyRow::new(AccessKeyRow::NO_WORKSPACE, "", right)
+            });
             let revoked_ms = earliest(row.revoked_ms, revoked_ms);
             let expires_ms = earliest(row.expires_ms, expires_ms);
             if (row.revoked_ms, row.expires_ms) != (revoked_ms, expires_ms) {
-                ended.insert(row.id.clone());
+                if row.workspace != AccessKeyRow::NO_WORKSPACE {
+                    ended.insert(row.id.clone());
+                }
                 batch.put(&key, &AccessKeyRow { revoked_ms, expires_ms, ..row });
             }
         }

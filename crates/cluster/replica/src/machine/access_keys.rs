@@ -1,25 +1,26 @@
 //! The access keys, as rows of the registry.
 //!
 //! ```text
-//! imported with the workspace ─┐
-//! created ─────────────────────┴─► valid ─┬─ rotated ─► further secret, the others end later
-//!                                         └─ revoked ─► one row stays, so that its id is not reused
+//! configured ─┐
+//! created ────┴─► valid ─┬─ rotated ─► further secret, the others end later
+//!                        └─ revoked ─► one row stays, so that its id is not reused
 //! ```
+//!
+//! A key of the configuration keeps the rows of all its ended secrets. A file can still have any
+//! of them, and it would otherwise pass for a new one.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::{IdentitySecret, WorkspaceId};
-use acquaint_storage::command::RegistryOutcome;
+use acquaint_storage::command::{ConfiguredKeys, RegistryOutcome};
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 use acquaint_storage::{Batch, Error, Key, KeyDigest, KeyRange, Order, Read};
 
+use super::configured_keys::{Entry, changed_secrets};
 use super::registry::refused;
 
 /// Access keys in the registry, at most.
 pub(crate) const ACCESS_KEYS_MAX: usize = 100_000;
-
-/// A secret with its row.
-type Entry = (KeyDigest, AccessKeyRow);
 
 /// All access keys, in the order of the digests.
 pub(crate) fn access_keys(rows: &impl Read) -> Result<Vec<Entry>, Error> {
@@ -84,6 +85,24 @@ pub(super) fn import(keys: Vec<Entry>, batch: &mut Batch<'_>) -> Result<Registry
     Ok(RegistryOutcome::Done)
 }
 
+/// Makes keys follow a configuration file.
+pub(super) fn configure(
+    file: &ConfiguredKeys,
+    batch: &mut Batch<'_>,
+) -> Result<RegistryOutcome, Error> {
+    let known = BTreeMap::from_iter(access_keys(batch)?);
+    let changed = match changed_secrets(&known, file) {
+        Ok(changed) => changed,
+        Err(reason) => return Ok(refused(reason)),
+    };
+    let added = changed.iter().filter(|(digest, _)| !known.contains_key(digest)).count();
+    if known.len() + added > ACCESS_KEYS_MAX {
+        return Ok(no_room());
+    }
+    changed.iter().for_each(|(digest, row)| put(*digest, row, batch));
+    Ok(RegistryOutcome::Done)
+}
+
 pub(super) fn create(
     secret: KeyDigest,
     key: &AccessKeyRow,
@@ -128,9 +147,11 @@ impl Rotation {
         if batch.contains(&Key::AccessKey { digest: self.secret })? {
             return Ok(refused("the secret belongs to another key: generate a new one"));
         }
-        // The newest secret has the expiry of the key, and earlier ones that of their rotation.
-        let newest = known.iter().max_by_key(|(_, row)| (row.created_ms, row.expires_ms.is_none()));
-        let Some((_, newest)) = newest.filter(|(_, row)| row.revoked_ms.is_none()) else {
+        if access_keys(batch)?.len() >= ACCESS_KEYS_MAX {
+            return Ok(no_room());
+        }
+        let newest = AccessKeyRow::present(known.iter().map(|(_, row)| row));
+        let Some(newest) = newest.filter(|row| row.revoked_ms.is_none()) else {
             return Ok(refused(format!("no valid key has the id `{}`", self.id)));
         };
         let mut row = AccessKeyRow { created_ms: Some(self.at_ms), ..newest.clone() };
@@ -141,12 +162,13 @@ impl Rotation {
             *secret = new;
         }
         put(self.secret, &row, batch);
+        let is_configured = known.iter().any(|(_, row)| row.is_configured());
         for (digest, mut earlier) in known {
             if earlier.is_valid(self.at_ms) {
                 let until = earlier.expires_ms.map_or(self.until_ms, |end| end.min(self.until_ms));
                 earlier.expires_ms = Some(until);
                 put(digest, &earlier, batch);
-            } else {
+            } else if !is_configured {
                 batch.delete(&Key::AccessKey { digest });
             }
         }
@@ -160,18 +182,15 @@ pub(super) fn revoke(
     at_ms: i64,
     batch: &mut Batch<'_>,
 ) -> Result<RegistryOutcome, Error> {
-    let mut known = rows_of(workspace, id, batch)?.into_iter();
-    let Some((digest, mut row)) = known.next() else {
+    let known = rows_of(workspace, id, batch)?;
+    if known.is_empty() {
         return Ok(refused(format!("no key has the id `{id}`")));
-    };
-    if row.revoked_ms.is_none() {
-        row.revoked_ms = Some(at_ms);
-        if let AccessRight::VerifyLogins(secret) = &mut row.right {
-            *secret = IdentitySecret::new("");
-        }
-        put(digest, &row, batch);
-        for (digest, _) in known {
-            batch.delete(&Key::AccessKey { digest });
+    }
+    let is_configured = known.iter().any(|(_, row)| row.is_configured());
+    for (place, (digest, row)) in known.into_iter().enumerate() {
+        match place == 0 || is_configured {
+            true => put(digest, &row.revoked(at_ms), batch),
+            false => batch.delete(&Key::AccessKey { digest }),
         }
     }
     Ok(RegistryOutcome::Done)

@@ -10,6 +10,7 @@
 pub(crate) mod access_keys;
 pub(crate) mod anchors;
 pub(crate) mod audit;
+pub(crate) mod configured_keys;
 pub(crate) mod detached;
 mod fence;
 mod identity;

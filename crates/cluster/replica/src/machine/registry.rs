@@ -157,6 +157,7 @@ impl Machine for RegistryMachine {
                 peer_proof::bind(node, name, token, batch)?
             }
             RegistryCommand::ImportAccessKeys(keys) => access_keys::import(keys, batch)?,
+            RegistryCommand::ConfigureAccessKeys(file) => access_keys::configure(&file, batch)?,
             RegistryCommand::CreateAccessKey { secret, key } => {
                 access_keys::create(secret, &key, batch)?
             }

@@ -4,8 +4,8 @@
 //! - The holder of `keys:admin` can grant every scope of its workspace. Only a holder of
 //!   `cluster:admin` can grant that scope.
 //! - The last key that can create others cannot be revoked.
-//! - Requests without a key are accepted until the cluster has a key from its configuration, or a
-//!   token that can create keys.
+//! - Requests without a key are accepted until the cluster has any key. The first one comes with a
+//!   token that can do everything, so that its author is not locked out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,7 +13,8 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Operation, Scope, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::keys::{
-    KeyBody, KeyKind, KeySecretBody, KeyState, KeysBody, NewKeyBody, RotateKeyBody,
+    AdministratorBody, KeyBody, KeyKind, KeySecretBody, KeyState, KeysBody, NewKeyBody,
+    RotateKeyBody,
 };
 use acquaint_api::limits::{KEY_NAME_BYTES_MAX, KEY_PURPOSES_MAX};
 use acquaint_config::{IDENTITY_SECRET_CHARACTERS_MIN, Secret};
@@ -28,9 +29,24 @@ use data_encoding::HEXLOWER;
 use rand::RngExt;
 
 use crate::Node;
+use crate::authentication::ANONYMOUS;
 
+/// The label of the token that comes with the first key.
+const ADMINISTRATOR: &str = "Administrator";
 /// The validity of a token for the recovery of access.
 const RECOVERY_VALID_SECONDS: u32 = 86_400;
+
+/// A key that is not stored yet.
+struct NewKey {
+    row: AccessKeyRow,
+    secret: String,
+}
+
+impl NewKey {
+    fn entry(&self) -> (KeyDigest, AccessKeyRow) {
+        (KeyDigest::of(&self.secret), self.row.clone())
+    }
+}
 
 impl Node {
     /// The access keys of the caller's workspace, without their secrets.
@@ -54,6 +70,48 @@ impl Node {
         caller: &Caller,
         request: &NewKeyBody,
     ) -> Result<KeySecretBody, Error> {
+        let new = self.new_key(caller, request)?;
+        let is_lasting_administrator = request.valid_seconds.is_none()
+            && request.scopes.iter().any(|scope| scope == Scope::ClusterAdmin.as_str());
+        if caller.source == ANONYMOUS && self.anonymous().is_some() && !is_lasting_administrator {
+            return self.create_first_key(caller, new).await;
+        }
+        let (secret, key) = new.entry();
+        let command = RegistryCommand::CreateAccessKey { secret, key };
+        self.change_key(caller, Action::CreateKey.on(&new.row.id), command).await?;
+        Ok(KeySecretBody {
+            key: self.key(caller, &new.row.id)?,
+            secret: new.secret,
+            administrator: None,
+        })
+    }
+
+    /// Closes an open cluster with a key and a token that can do everything. One command adds both,
+    /// so no failure leaves the cluster closed without the token.
+    async fn create_first_key(&self, caller: &Caller, new: NewKey) -> Result<KeySecretBody, Error> {
+        let mut administrator = self.new_key(caller, &unrestricted_token(ADMINISTRATOR, None))?;
+        if administrator.row.id == new.row.id {
+            administrator.row.id.push_str("-2");
+        }
+        let command = RegistryCommand::ImportAccessKeys(vec![new.entry(), administrator.entry()]);
+        self.change_key(caller, Action::CreateKey.on(&new.row.id), command).await?;
+        if self.authenticate_token(&administrator.secret).is_none() {
+            return Err(Error::conflict(
+                "cannot create the first key: another request has just created one",
+            ));
+        }
+        Ok(KeySecretBody {
+            key: self.key(caller, &new.row.id)?,
+            secret: new.secret,
+            administrator: Some(AdministratorBody {
+                id: administrator.row.id,
+                secret: administrator.secret,
+            }),
+        })
+    }
+
+    /// Checks a request, and gives its key an id and a secret.
+    fn new_key(&self, caller: &Caller, request: &NewKeyBody) -> Result<NewKey, Error> {
         if request.valid_seconds.is_some() {
             self.local.clock().check("create a key that expires")?;
         }
@@ -73,7 +131,7 @@ impl Node {
                 "invalid `name`: expected 1 to {KEY_NAME_BYTES_MAX} bytes"
             )));
         }
-        let key = AccessKeyRow {
+        let row = AccessKeyRow {
             name: request.name.clone(),
             purposes: purposes(request)?,
             messages_per_second: request.messages_per_second,
@@ -81,11 +139,7 @@ impl Node {
             expires_ms: request.valid_seconds.map(|seconds| now + i64::from(seconds) * 1_000),
             ..AccessKeyRow::new(caller.workspace, self.new_id(caller.workspace, request)?, right)
         };
-        let digest = KeyDigest::of(&secret);
-        let id = key.id.clone();
-        let command = RegistryCommand::CreateAccessKey { secret: digest, key };
-        self.change_key(caller, Action::CreateKey.on(&id), command).await?;
-        Ok(KeySecretBody { key: self.key(caller, &id)?, secret })
+        Ok(NewKey { row, secret })
     }
 
     /// Gives an access key a new secret. The earlier ones are accepted for a time.
@@ -97,6 +151,11 @@ impl Node {
     ) -> Result<KeySecretBody, Error> {
         let known = self.key(caller, id)?;
         self.check_grant(caller, &known)?;
+        if known.state == KeyState::Removed {
+            return Err(Error::conflict(format!(
+                "cannot rotate `{id}`: it was removed from the configuration"
+            )));
+        }
         self.local.clock().check("rotate a key")?;
         let secret = new_secret(known.kind);
         let at_ms = now().0;
@@ -110,7 +169,7 @@ impl Node {
             until_ms: at_ms + i64::from(request.overlap_seconds) * 1_000,
         };
         self.change_key(caller, Action::RotateKey.on(id), rotation).await?;
-        Ok(KeySecretBody { key: self.key(caller, id)?, secret })
+        Ok(KeySecretBody { key: self.key(caller, id)?, secret, administrator: None })
     }
 
     /// Revokes an access key. Every node refuses it as soon as it has applied the command. Revoking
@@ -150,17 +209,7 @@ impl Node {
             reason: "all tokens are lost".to_owned(),
             confinement: None,
         };
-        let request = NewKeyBody {
-            kind: KeyKind::Token,
-            name: "recovery".to_owned(),
-            id: None,
-            server: false,
-            scopes: Scope::unrestricted().map(|scope| scope.as_str().to_owned()).collect(),
-            purposes: Vec::new(),
-            messages_per_second: 0,
-            valid_seconds: Some(RECOVERY_VALID_SECONDS),
-            secret: None,
-        };
+        let request = unrestricted_token("recovery", Some(RECOVERY_VALID_SECONDS));
         self.create_key(&caller, &request).await
     }
 
@@ -207,6 +256,21 @@ impl Node {
         let numbered = (2..).map(|number: usize| format!("{base}-{number}"));
         let mut ids = std::iter::once(base.clone()).chain(numbered);
         Ok(ids.find(|id| !taken.contains(id.as_str()) && !is_connector(id)).unwrap_or(base))
+    }
+}
+
+/// The request for a token that can do everything.
+fn unrestricted_token(name: &str, valid_seconds: Option<u32>) -> NewKeyBody {
+    NewKeyBody {
+        kind: KeyKind::Token,
+        name: name.to_owned(),
+        id: None,
+        server: false,
+        scopes: Scope::unrestricted().map(|scope| scope.as_str().to_owned()).collect(),
+        purposes: Vec::new(),
+        messages_per_second: 0,
+        valid_seconds,
+        secret: None,
     }
 }
 
@@ -311,7 +375,7 @@ fn purposes(request: &NewKeyBody) -> Result<BTreeSet<String>, Error> {
 
 /// The description of a key, given the rows of its secrets.
 fn body(rows: &[AccessKeyRow], now_ms: i64) -> Option<KeyBody> {
-    let newest = rows.iter().max_by_key(|row| (row.created_ms, row.expires_ms.is_none()))?;
+    let newest = AccessKeyRow::present(rows)?;
     let secrets = rows.iter().filter(|row| row.is_valid(now_ms)).count();
     let (kind, trust, scopes) = match &newest.right {
         AccessRight::Write(trust) => (KeyKind::Write, *trust, Vec::new()),
@@ -320,6 +384,7 @@ fn body(rows: &[AccessKeyRow], now_ms: i64) -> Option<KeyBody> {
         }
         AccessRight::VerifyLogins(_) => (KeyKind::Identity, Trust::Public, Vec::new()),
     };
+    let is_removed = secrets == 0 && rows.iter().any(AccessKeyRow::is_removed);
     let time = |ms: Option<i64>| ms.map(|ms| Timestamp(ms).to_string());
     Some(KeyBody {
         id: newest.id.clone(),
@@ -327,6 +392,7 @@ fn body(rows: &[AccessKeyRow], now_ms: i64) -> Option<KeyBody> {
         kind,
         state: match (newest.revoked_ms, secrets) {
             (Some(_), _) => KeyState::Revoked,
+            (None, 0) if is_removed => KeyState::Removed,
             (None, 0) => KeyState::Expired,
             (None, _) => KeyState::Valid,
         },
@@ -336,7 +402,7 @@ fn body(rows: &[AccessKeyRow], now_ms: i64) -> Option<KeyBody> {
         messages_per_second: newest.messages_per_second,
         secrets,
         created: time(newest.created_ms),
-        expires: time(newest.expires_ms),
+        expires: time(newest.expires_ms.filter(|_| !is_removed)),
         revoked: time(newest.revoked_ms),
         last_used: time(rows.iter().filter_map(|row| row.used_ms).max()),
     })

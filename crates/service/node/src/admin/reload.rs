@@ -2,8 +2,9 @@
 //!
 //! - An invalid file changes nothing.
 //! - A key that needs a restart keeps its value, and every reload reports it.
-//! - No reload and no restart changes an access key, and every reload warns of one that differs.
+//! - Edited keys, privacy policies and quotas are state of the cluster, so they need a majority.
 
+use std::error::Error as StdError;
 use std::sync::Arc;
 
 use acquaint_annotation::Annotations;
@@ -14,6 +15,7 @@ use acquaint_error::Error;
 use acquaint_replica::version;
 use acquaint_telemetry::log;
 
+use crate::startup::follow_file::follow_file;
 use crate::{Connector, Node};
 
 impl Node {
@@ -30,8 +32,8 @@ impl Node {
     }
 
     /// Reads the configuration again, and applies the changes that need no restart.
-    pub fn reload(&self) -> Result<ReloadReport, Error> {
-        let report = self.read_and_apply();
+    pub async fn reload(&self) -> Result<ReloadReport, Error> {
+        let report = self.read_and_apply().await;
         self.reload_failed.set(report.is_err().into());
         let report = report.map_err(|error| {
             let message = format!("cannot reload the configuration: {error}");
@@ -51,21 +53,27 @@ impl Node {
         Ok(report)
     }
 
-    fn read_and_apply(&self) -> Result<ReloadReport, Box<dyn std::error::Error>> {
-        let mut reloads = self.reloads.lock();
-        let Some(sources) = &reloads.sources else {
+    async fn read_and_apply(&self) -> Result<ReloadReport, Box<dyn StdError + Send + Sync>> {
+        let is_following = self.is_following.lock().await;
+        let Some(sources) = self.reloads.lock().sources.clone() else {
             return Ok(ReloadReport::new(ReloadBody { changes: Vec::new() }, Vec::new()));
         };
         let (read, settings) = sources.load()?;
         let mut connectors = Connector::all(&read)?;
         Annotations::check(&read)?;
+        // A node that is still starting applies the latest file when it has reached its cluster.
+        if *is_following {
+            follow_file(self, &read).await?;
+        }
         log::set_level(&read.log.level)?;
 
+        let mut reloads = self.reloads.lock();
         let earlier = self.local.config();
         let mut changes = reloads.in_force.changes_to(&settings);
         let mut config = Config::clone(&earlier);
         changes.extend(config.reload_connectors(&read));
         changes.extend(config.reload_annotation(&read));
+        changes.extend(config.reload_access(&read));
         changes.extend(config.change_of_workspaces(&read));
         self.annotations.configure(&config)?;
         // A new workspace needs a restart.

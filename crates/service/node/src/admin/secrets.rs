@@ -1,25 +1,26 @@
-//! Warnings about secrets: published ones that are valid, and edits of the file without effect.
+//! Warnings about secrets: published ones that are valid, and a file that is behind the cluster.
 //!
-//! - The registry decides which keys are valid. The file was only their first source.
 //! - No warning shows a secret.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use acquaint_access::{Workspace, now};
+use acquaint_access::{Scope, Workspace, now};
 use acquaint_api::WarningBody;
 use acquaint_config::{Config, PUBLISHED_WORKSPACE_SECRET, WorkspaceConfig};
 use acquaint_profile::WorkspaceSecret;
+use acquaint_replica::changed_secrets;
 use acquaint_storage::KeyDigest;
-use acquaint_storage::row::AccessKeyRow;
+use acquaint_storage::command::ConfiguredKeys;
+use acquaint_storage::row::{AccessKeyRow, AccessRight};
 
 use crate::Node;
-use crate::startup::provision::access_keys;
+use crate::startup::follow_file::whole_file;
 
 /// The code of a valid secret that an example publishes.
 const PUBLISHED: &str = "published_secret";
-/// The code of a secret that is still valid, although the file no longer has it.
-const STILL_VALID: &str = "old_secret_valid";
+/// The code of a file that says something else than the cluster does.
+const FILE_DIFFERS: &str = "file_differs";
 /// The code of a secret of the file that the cluster does not accept.
 const NOT_ACCEPTED: &str = "secret_not_accepted";
 
@@ -32,15 +33,32 @@ impl Node {
         for WarningBody { code, message, advice, .. } in &warnings {
             tracing::warn!(code, "{message} {advice}");
         }
+        if self.is_locked_out() {
+            tracing::warn!(
+                "requests need a key, and no valid token can manage keys: declare one in the \
+                 configuration, or start with `acquaint serve --recover-keys`"
+            );
+        }
         warnings
+    }
+
+    /// Whether neither the file nor a token manages the keys of a closed cluster.
+    fn is_locked_out(&self) -> bool {
+        let can_create = |row: &AccessKeyRow| {
+            matches!(&row.right, AccessRight::Token(scopes) if Scope::can_create_keys(scopes))
+                && row.is_valid(now().0)
+        };
+        let workspaces = self.local.workspaces();
+        !workspaces.are_open()
+            && self.issuer.is_none()
+            && self.local.config().is_open()
+            && !workspaces.all_access_keys().values().any(can_create)
     }
 
     /// The warnings about the secrets of these workspaces.
     pub(crate) fn secret_warnings(&self, workspaces: &[Arc<Workspace>]) -> Vec<WarningBody> {
         let file = Arc::clone(&self.reloads.lock().latest);
-        // The configuration in force still has the keys of the start.
-        let published = [file.published_digests(), self.local.config().published_digests()];
-        let published = BTreeSet::from_iter(published.concat());
+        let published = BTreeSet::from_iter(file.published_digests());
         workspaces.iter().flat_map(|one| self.warnings_of(one, &file, &published)).collect()
     }
 
@@ -52,7 +70,7 @@ impl Node {
     ) -> Vec<WarningBody> {
         let (name, now_ms) = (&workspace.name, now().0);
         let known = self.local.workspaces().access_keys(workspace.id).into_iter();
-        let (valid, ended): (Vec<_>, Vec<_>) = known.partition(|(_, row)| row.is_valid(now_ms));
+        let valid = Vec::from_iter(known.filter(|(_, row)| row.is_valid(now_ms)));
         let mut warnings = published_keys(name, &valid, published);
         if workspace.secret == WorkspaceSecret::new(PUBLISHED_WORKSPACE_SECRET) {
             warnings.push(WarningBody::new(
@@ -68,19 +86,56 @@ impl Node {
             return warnings;
         };
         warnings.extend(published_connectors(configured));
-        warnings.extend(differences(name, &valid, &ended, &access_keys(workspace.id, configured)));
+        warnings.extend(self.differences(workspace, file, &valid));
         // A start fails for this reason, so only a reload gets here.
         if configured
             .secret_bytes()
             .is_some_and(|own| WorkspaceSecret::new(own) != workspace.secret)
         {
             warnings.push(WarningBody::new(
-                STILL_VALID,
+                FILE_DIFFERS,
                 format!(
-                    "The old `secret` of workspace `{name}` is still valid, and cannot change."
+                    "The file has another `secret` for workspace `{name}`, which cannot change."
                 ),
                 "Restore it or remove it from the file, or else the next start fails.",
             ));
+        }
+        warnings
+    }
+
+    /// The keys that a command or the file of another node has changed.
+    fn differences(&self, workspace: &Workspace, file: &Config, valid: &Keys) -> Vec<WarningBody> {
+        // A member without keys in its file leaves them to the others.
+        if file.is_open() {
+            return Vec::new();
+        }
+        let known = self.local.workspaces().all_access_keys();
+        let is_valid = |digest: &KeyDigest| valid.iter().any(|(other, _)| other == digest);
+        let name = &workspace.name;
+        let mut warnings = Vec::new();
+        for key in whole_file(self, workspace, file) {
+            let id = key.id.clone();
+            let is_accepted = key.secrets.iter().all(|(digest, _)| is_valid(digest));
+            let alone = ConfiguredKeys { keys: vec![key], is_first: false, at_ms: now().0 };
+            if !changed_secrets(&known, &alone).is_ok_and(|changed| changed.is_empty()) {
+                warnings.push(WarningBody::new(
+                    FILE_DIFFERS,
+                    format!(
+                        "The key `{id}` of workspace `{name}` is not as the file of this node has \
+                         it, because the file of another node has changed it."
+                    ),
+                    "Give all nodes the same file, and run `acquaint config reload` on each.",
+                ));
+            } else if !is_accepted {
+                warnings.push(WarningBody::new(
+                    NOT_ACCEPTED,
+                    format!(
+                        "The file has a secret of the key `{id}` of workspace `{name}` that a \
+                         command has revoked or rotated."
+                    ),
+                    "Put a valid or a new secret into the file, or remove the key there.",
+                ));
+            }
         }
         warnings
     }
@@ -96,9 +151,15 @@ fn published_keys(
             "The key `{id}` of workspace `{workspace}` accepts a published secret, such as one \
              with `change-me`. Anybody who reaches a node can use it."
         );
-        WarningBody::new(PUBLISHED, message, how_to_end(id))
+        let advice = format!(
+            "Replace it in the file and run `acquaint config reload`, or run \
+             `acquaint key rotate {id} --overlap 0s`."
+        );
+        WarningBody::new(PUBLISHED, message, advice)
     };
-    ids(valid, |digest, _| published.contains(digest)).into_iter().map(warning).collect()
+    let found = valid.iter().filter(|(digest, _)| published.contains(digest));
+    let ids: BTreeSet<&str> = found.map(|(_, row)| row.id.as_str()).collect();
+    ids.into_iter().map(warning).collect()
 }
 
 fn published_connectors(workspace: &WorkspaceConfig) -> impl Iterator<Item = WarningBody> {
@@ -111,55 +172,4 @@ fn published_connectors(workspace: &WorkspaceConfig) -> impl Iterator<Item = War
         let advice = "Replace it in the file of each node, and run `acquaint config reload`.";
         WarningBody::new(PUBLISHED, message, advice)
     })
-}
-
-/// The differences between the valid secrets of a workspace and those of the file.
-fn differences(workspace: &str, valid: &Keys, ended: &Keys, configured: &Keys) -> Vec<WarningBody> {
-    // A file without keys leaves them all to `acquaint key`.
-    if configured.is_empty() {
-        return Vec::new();
-    }
-    let has = |keys: &Keys, digest: &KeyDigest| keys.iter().any(|(other, _)| other == digest);
-    let refused = ids(configured, |digest, _| !has(valid, digest));
-    // A file with a secret that has ended is only behind the cluster.
-    let edited = ids(configured, |digest, _| !has(valid, digest) && !has(ended, digest));
-    let old = ids(valid, |digest, row| {
-        // A key of `acquaint key` need not be in the file, and an overlap ends by itself.
-        let was_in_file = row.created_ms.is_none() && row.expires_ms.is_none();
-        !has(configured, digest) && (was_in_file || edited.contains(row.id.as_str()))
-    });
-    let still_valid = |id: &&str| {
-        let effect = match refused.contains(id) {
-            true => "the one in the file is not, also after a restart",
-            false => "removing it from the file does not end it",
-        };
-        let message = format!(
-            "The old secret of the key `{id}` of workspace `{workspace}` is still valid, and \
-             {effect}. The cluster imports keys only once."
-        );
-        WarningBody::new(STILL_VALID, message, how_to_end(id))
-    };
-    let not_accepted = |id: &&str| {
-        let message = format!(
-            "The key `{id}` of workspace `{workspace}` is in the configuration, but the cluster \
-             does not accept it."
-        );
-        let advice = "Give the file its present secret, or remove it there. `acquaint key import` \
-                      creates a key that is new.";
-        WarningBody::new(NOT_ACCEPTED, message, advice)
-    };
-    old.iter().map(still_valid).chain(refused.difference(&old).map(not_accepted)).collect()
-}
-
-/// The ids of the keys with a secret that meets a condition.
-fn ids(keys: &Keys, meets: impl Fn(&KeyDigest, &AccessKeyRow) -> bool) -> BTreeSet<&str> {
-    let found = keys.iter().filter(|(digest, row)| meets(digest, row));
-    found.map(|(_, row)| row.id.as_str()).collect()
-}
-
-fn how_to_end(id: &str) -> String {
-    format!(
-        "End it with `acquaint key rotate {id} --overlap 0s`, which prints the new secret for \
-         clients and the file, or with `acquaint key revoke {id}`."
-    )
 }

@@ -24,6 +24,7 @@ use acquaint_storage::{SlotMap, Store, StoreOptions};
 use data_encoding::HEXLOWER;
 use rand::RngExt;
 
+use super::applied_file::AppliedFile;
 use crate::admin::admission::AdmittedNode;
 use crate::{OpenFiles, StartupError};
 
@@ -90,6 +91,8 @@ impl UnjoinedNode {
 
     /// Makes it the node that a member has admitted.
     pub fn join(self, admitted: AdmittedNode) -> Result<(), Error> {
+        // The cluster has its keys. The file of a new member is no edit of them, and can be old.
+        AppliedFile::of(&self.config, &admitted.0).save(&self.config.data_dir)?;
         Ok(self.store.set_node(&admitted.0)?)
     }
 }

@@ -1,7 +1,9 @@
 //! The startup of a node.
 
+pub(crate) mod applied_file;
 pub(crate) mod bootstrap;
 mod conversion;
 pub(crate) mod error;
+pub(crate) mod follow_file;
 mod open;
 pub(crate) mod provision;

@@ -3,32 +3,25 @@
 //! - Fixed settings are compared. Anchors, ids and matching keys depend on them, so a difference is
 //!   an error that says what to do.
 //! - Changes are proposed like every change of state. Repeating them changes nothing.
-//! - Access keys are imported with their workspace, if it never had any. Afterwards they change at
-//!   run time, so an old configuration never makes a revoked key valid again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::{Workspace, now};
-use acquaint_config::{
-    AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig, names,
-};
+use acquaint_config::{AuditReadsConfig, OrdersConfig, QuotasConfig, WorkspaceConfig, names};
 use acquaint_error::Error;
-use acquaint_identity::{Algorithm, Rules, RulesError, RulesRow, Trust};
-use acquaint_profile::{
-    IdentitySecret, Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret,
-};
+use acquaint_identity::{Algorithm, Rules, RulesError, RulesRow};
+use acquaint_profile::{Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret};
 use acquaint_replica::proposals::{allowed, propose_repeatable};
 use acquaint_replica::{SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Command, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
 };
-use acquaint_storage::row::{
-    AccessKeyRow, AccessRight, NodeRow, OrderSources, QuotasRow, SettingRow, WorkspaceRow,
-};
-use acquaint_storage::{GroupId, Key, KeyDigest, Read, SlotMap, Store};
+use acquaint_storage::row::{NodeRow, OrderSources, SettingRow, WorkspaceRow};
+use acquaint_storage::{GroupId, Key, Read, SlotMap, Store};
 use rand::RngExt;
 
+use super::follow_file::begin_to_follow;
 use crate::node::DEFAULT_WORKSPACE;
 use crate::worker::membership::{allow_commands, announce};
 use crate::{Node, StartupError};
@@ -45,7 +38,7 @@ pub(crate) fn slot_map(store: &Store, row: &NodeRow) -> Result<SlotMap, Error> {
     }
 }
 
-/// Creates missing workspaces, and imports the access keys of those that never had any.
+/// Creates missing workspaces, and applies their keys, privacy policies and quotas.
 pub(crate) async fn provision(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
     register(node, RegistryCommand::SetSlotMap(*node.local.slot_map())).await?;
     set_slots(node, lost).await?;
@@ -55,16 +48,10 @@ pub(crate) async fn provision(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(
         [] => &open,
         workspaces => workspaces,
     };
-    let mut new = Vec::new();
     for workspace in configured {
-        let id = define(node, workspace).await?;
-        if node.local.workspaces().access_keys(id).is_empty() {
-            new.extend(access_keys(id, workspace));
-        }
+        define(node, workspace).await?;
     }
-    if !new.is_empty() {
-        register(node, RegistryCommand::ImportAccessKeys(new)).await?;
-    }
+    begin_to_follow(node).await?;
     configured.iter().for_each(|workspace| warn_of_unknown_sources(node, workspace));
     Ok(())
 }
@@ -120,7 +107,7 @@ fn default_workspace() -> WorkspaceConfig {
     }
 }
 
-async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId, Error> {
+async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<(), Error> {
     let namespaces = namespaces(configured)?;
     let region: Region = configured.region.parse().map_err(|error| {
         let name = &configured.name;
@@ -162,70 +149,13 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
     if is_new {
         node.lifecycle.skip_refusal_sweep(id).await?;
     }
-    set_order_sources(node, id, configured).await?;
-    set_first_quotas(node, id, configured).await?;
-    set_privacy_policy(node, id, configured).await?;
-    Ok(id)
+    set_order_sources(node, id, configured).await
 }
 
 /// The first of the identity groups with the fewest workspaces.
 fn emptiest_identity_group(node: &Node) -> u16 {
     let count = |number: &u16| node.local.workspaces().count_in(GroupId::Identity(*number));
     (0..node.local.slot_map().identity_groups).min_by_key(count).unwrap_or(0)
-}
-
-/// Sets the quotas of a workspace that never had any. Afterwards they are changed at run time.
-async fn set_first_quotas(
-    node: &Node,
-    workspace: WorkspaceId,
-    configured: &WorkspaceConfig,
-) -> Result<(), Error> {
-    let QuotasConfig { messages_per_second, lookups_per_second, stored_bytes } = configured.quotas;
-    let quotas = QuotasRow { messages_per_second, lookups_per_second, stored_bytes };
-    let known = node.local.store().view().get::<QuotasRow>(&Key::Quotas { workspace })?;
-    match known {
-        Some(known) if known != quotas && quotas != QuotasRow::default() => {
-            tracing::warn!(
-                workspace = %configured.name,
-                "the workspace keeps its quotas, which differ from the configuration: change them with \
-                 `acquaint cluster set-quotas {}`",
-                configured.name
-            );
-            Ok(())
-        }
-        None if quotas != QuotasRow::default() => {
-            register(node, RegistryCommand::SetQuotas { workspace, quotas }).await
-        }
-        _ => Ok(()),
-    }
-}
-
-/// Sets the privacy policy of a workspace that never had one. Afterwards it is changed at run time,
-/// so that a node with an old file does not bring an old policy back.
-async fn set_privacy_policy(
-    node: &Node,
-    workspace: WorkspaceId,
-    configured: &WorkspaceConfig,
-) -> Result<(), Error> {
-    let Some(file) = &configured.privacy else {
-        return Ok(());
-    };
-    match node.privacy_policy_row(workspace)? {
-        Some(known) if known.text == file.text() => Ok(()),
-        Some(_) => {
-            let path = file.path().display();
-            tracing::warn!(
-                workspace = %configured.name,
-                "the workspace keeps its privacy policy, which differs from {path}: change it with \
-                 `acquaint privacy set {path}`"
-            );
-            Ok(())
-        }
-        None => {
-            let text = file.text().to_owned();
-            register(node, RegistryCommand::SetPrivacyPolicy { workspace, text }).await
-        }
-    }
 }
 
 /// Replaces the order sources of a workspace if they differ.
@@ -441,39 +371,4 @@ fn warn_of_unknown_sources(node: &Node, configured: &WorkspaceConfig) {
             );
         }
     }
-}
-
-/// The rows of the secrets of a workspace, as the configuration has them.
-pub(crate) fn access_keys(
-    workspace: WorkspaceId,
-    configured: &WorkspaceConfig,
-) -> Vec<(KeyDigest, AccessKeyRow)> {
-    let mut keys = Vec::new();
-    let all_purposes = BTreeSet::new();
-    let mut add = |secret: &Secret, name: &str, right, purposes: &BTreeSet<String>| {
-        let row = AccessKeyRow::new(workspace, name, right);
-        let row = AccessKeyRow { purposes: purposes.clone(), ..row };
-        keys.push((KeyDigest::of(secret.expose()), row));
-    };
-    for entry in &configured.write_keys {
-        let trust = match entry.trust {
-            TrustClass::Public => Trust::Public,
-            TrustClass::Server => Trust::Server,
-        };
-        let right = AccessRight::Write(trust);
-        entry.valid_keys().for_each(|key| add(key, &entry.name, right.clone(), &all_purposes));
-    }
-    for entry in &configured.tokens {
-        let scopes: BTreeSet<String> =
-            entry.scopes.iter().map(|scope| scope.as_str().to_owned()).collect();
-        let right = AccessRight::Token(scopes);
-        let author = entry.author();
-        let purposes = &entry.purposes;
-        entry.valid_tokens().for_each(|token| add(token, &author, right.clone(), purposes));
-    }
-    for secret in &configured.identity_secrets {
-        let right = AccessRight::VerifyLogins(IdentitySecret::new(secret.expose()));
-        add(secret, "identity_secrets", right, &all_purposes);
-    }
-    keys
 }

@@ -136,7 +136,7 @@ impl ClusterAccess {
 
     /// Reads the configuration of this node again.
     pub fn reload(&self) -> Running<'_, ReloadReport> {
-        self.change(Action::ReloadConfiguration, async { self.node.reload() })
+        self.change(Action::ReloadConfiguration, self.node.reload())
     }
 
     /// Replaces the quotas of a workspace.

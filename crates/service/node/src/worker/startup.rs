@@ -57,7 +57,19 @@ impl Worker for Startup {
 
     async fn work(&mut self) -> Result<Progress, Error> {
         if let Some(node) = self.node.upgrade() {
-            node.provision_without(&self.lost_groups(&node)).await?;
+            let provisioned = node.provision_without(&self.lost_groups(&node)).await;
+            // Waiting does not mend this, so the readiness must name it.
+            let unfit = match &provisioned {
+                Err(Error::Configuration(reason)) => {
+                    Some(format!("the node cannot start: {reason}"))
+                }
+                _ => None,
+            };
+            let earlier = std::mem::replace(&mut *node.unfit_configuration.lock(), unfit.clone());
+            if let Some(problem) = unfit.filter(|problem| earlier.as_ref() != Some(problem)) {
+                tracing::error!("{problem}");
+            }
+            provisioned?;
             if node.damage().is_none() {
                 tracing::info!(node = node.local.row().node, "the node is ready");
             }

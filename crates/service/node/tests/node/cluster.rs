@@ -61,9 +61,18 @@ impl Cluster {
 
     /// Starts a node again with a program that knows the commands up to this version.
     pub(super) async fn restart(&mut self, index: usize, commands: u16) {
+        self.restart_configured(index, |config| config.cluster.commands = Some(commands)).await;
+    }
+
+    /// Starts a node again with a changed configuration.
+    pub(super) async fn restart_configured(
+        &mut self,
+        index: usize,
+        edit: impl FnOnce(&mut Config),
+    ) {
         stop(self.nodes.remove(index)).await;
         let config = &mut self.configs[index];
-        config.cluster.commands = Some(commands);
+        edit(config);
         let node = Node::open(config.clone()).await.unwrap();
         until_ready(&node).await;
         self.nodes.insert(index, node);

@@ -67,11 +67,11 @@ async fn a_restart_with_an_old_file_revives_no_key() {
     assert_eq!(accepted(&node), [true, false, false, true]);
     node.shutdown().await;
     drop(node);
-    // Nor does a file without keys open the node, or one with others replace them.
-    for tokens in [&[][..], &["third"]] {
+    // A file without keys does not open the node, and no file ends the key of a command.
+    for tokens in [&[][..], &["second", "third"]] {
         let node = Node::open(with_tokens(directory.path(), tokens)).await.unwrap();
         assert!(node.anonymous().is_none());
-        assert_eq!(accepted(&node), [true, false, false, true]);
+        assert_eq!(accepted(&node), [false, false, !tokens.is_empty(), true]);
         node.shutdown().await;
     }
 }
@@ -89,13 +89,8 @@ async fn changes_take_effect_on_every_node() {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    // Only a token that can create others closes the cluster.
     let desk = cluster.nodes[0].create_key(&admin, &token("desk", &["export"])).await.unwrap();
     until(&desk.secret, true).await;
-    assert!(cluster.nodes[2].anonymous().is_some());
-    let first =
-        cluster.nodes[1].create_key(&admin, &token("admin", &["keys:admin"])).await.unwrap();
-    until(&first.secret, true).await;
     assert!(cluster.nodes.iter().all(|node| node.anonymous().is_none()));
 
     let rotation = RotateKeyBody { overlap_seconds: 0 };
@@ -105,6 +100,31 @@ async fn changes_take_effect_on_every_node() {
     cluster.nodes[1].revoke_key(&admin, "desk").await.unwrap();
     until(&rotated.secret, false).await;
     cluster.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn any_first_key_closes_the_node_and_comes_with_an_administrator() {
+    let of_kind = |kind| NewKeyBody { kind, ..token("Administrator", &[]) };
+    let expiring = NewKeyBody { valid_seconds: Some(60), ..token("a", &["cluster:admin"]) };
+    for (request, needs_administrator) in [
+        (of_kind(KeyKind::Write), true),
+        (of_kind(KeyKind::Identity), true),
+        (token("agent", &["profiles:read"]), true),
+        (token("keys", &["keys:admin"]), true),
+        (expiring, true),
+        (token("operator", &["cluster:admin"]), false),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        let node = Node::open(config(directory.path(), 1)).await.unwrap();
+        let first = node.create_key(&caller(&node), &request).await.unwrap();
+        assert!(node.anonymous().is_none(), "{request:?}");
+        assert_eq!(first.administrator.is_some(), needs_administrator, "{request:?}");
+        let secret = first.administrator.map_or(first.secret, |token| token.secret);
+        let administrator = node.authenticate_token(&secret).unwrap();
+        let next = node.create_key(&administrator, &token("next", &["cluster:admin"])).await;
+        assert_eq!(next.unwrap().administrator, None);
+        node.shutdown().await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

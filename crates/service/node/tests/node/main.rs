@@ -11,6 +11,7 @@ mod bounds;
 mod budgets;
 mod changes;
 mod cluster;
+mod configured_keys;
 mod convergence;
 mod conversation;
 mod damage;

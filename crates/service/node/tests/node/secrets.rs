@@ -41,14 +41,8 @@ async fn only_a_new_store_is_refused() {
     let local = with_token(directory.path(), "127.0.0.1:8080", PUBLISHED);
     Node::open(local).await.unwrap().shutdown().await;
 
-    // The store has the published secret, whatever the file says.
-    let unnamed = Config { workspaces: Vec::new(), ..reachable.clone() };
-    let node = Node::open(unnamed).await.unwrap();
-    assert_eq!(warnings(&node, PUBLISHED).await, ["published_secret"]);
-    node.shutdown().await;
-    drop(node);
-
     let node = Node::open(reachable).await.unwrap();
+    assert_eq!(warnings(&node, PUBLISHED).await, ["published_secret"]);
     let caller = node.authenticate_token(PUBLISHED).unwrap();
     let mut secret = String::new();
     for (overlap_seconds, is_published) in [(3_600, true), (0, false)] {

@@ -172,7 +172,19 @@ impl NodeAccess {
         if self.node.is_ready() {
             return Ok(self.caller::<ClusterAdmin>(headers)?.into());
         }
-        self.bootstrap_auth.require(headers)?;
+        // A file without keys must not open a node whose store has some.
+        if self.config().is_open() && !self.node.local.workspaces().are_open() {
+            self.caller::<ClusterAdmin>(headers)?;
+        } else {
+            self.bootstrap_auth.require(headers)?;
+            // The file can still have a token that a command has ended.
+            if super::bearer(headers).is_some_and(|token| self.node.is_ended_by_command(token)) {
+                return Err(Failure::new(
+                    ErrorCode::Unauthorized,
+                    "the token is revoked or rotated",
+                ));
+            }
+        }
         Ok(ClusterAccess::before_ready(&self.node))
     }
 

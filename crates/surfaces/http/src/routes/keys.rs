@@ -23,7 +23,7 @@ pub(crate) async fn list(caller: Authorized<KeysAdmin>) -> Result<Json<KeysBody>
 }
 
 /// Create an access key. The response is the only one that has its secret. Every node accepts it
-/// within a second.
+/// within a second. The first key closes the cluster, and comes with the token `administrator`.
 #[utoipa::path(
     post,
     path = "/v1/keys",

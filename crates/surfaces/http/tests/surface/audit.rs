@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::http::Request;
 use serde_json::{Value, json};
 
-use crate::examples::{METHODS, example, load_demo_customer};
+use crate::examples::{METHODS, administrator, example, load_demo_customer};
 use crate::{Answer, BASIC, Surface};
 
 /// Every read waits for its record.
@@ -182,6 +182,7 @@ async fn every_operation_on_data_is_recorded() {
     load_demo_customer(&surface, BASIC).await;
     let document = surface.get("/openapi.json").await.json();
     let mut sent = BTreeSet::new();
+    let mut authorization = String::new();
     for (path, item) in document["paths"].as_object().unwrap() {
         for method in METHODS.into_iter().filter(|method| !item[method].is_null()) {
             // Messages are their own record, and the rest of the API needs a token.
@@ -190,12 +191,13 @@ async fn every_operation_on_data_is_recorded() {
             }
             let operation = format!("{method} {path}");
             let (line, body) = example(method, path, &item[method]);
-            ask(&surface, &line, "", &operation, body).await;
+            let answer = ask(&surface, &line, &authorization, &operation, body).await;
+            authorization = administrator(&answer).unwrap_or(authorization);
             sent.insert(operation);
         }
     }
     assert!(sent.len() > 30, "{sent:?}");
-    let answer = surface.ask("GET /v1/audit", "", "").await;
+    let answer = surface.ask("GET /v1/audit", &authorization, "").await;
     let lines = answer.text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     let recorded: BTreeSet<String> =
         lines.filter_map(|line| line["reason"].as_str().map(str::to_owned)).collect();

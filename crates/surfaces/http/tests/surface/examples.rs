@@ -9,7 +9,7 @@ use acquaint_sample::{Options as SampleOptions, generate_until};
 use form_urlencoded::byte_serialize;
 use serde_json::{Value, json};
 
-use crate::Surface;
+use crate::{Answer, Surface};
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
@@ -100,16 +100,27 @@ pub(crate) fn example(method: &str, path: &str, operation: &Value) -> (String, S
     (target.trim_end_matches('?').to_owned(), body)
 }
 
+/// The authorization that the response to the first key of a node hands over.
+pub(crate) fn administrator(answer: &Answer) -> Option<String> {
+    let body: Value = serde_json::from_str(&answer.text).ok()?;
+    Some(format!("Bearer {}", body["administrator"]["secret"].as_str()?))
+}
+
 #[tokio::test]
 async fn every_example_works_on_the_data_of_the_demo() {
     let surface = Surface::with("", acquaint_http::Options::default()).await;
     load_demo_customer(&surface, "").await;
     let document = surface.get("/openapi.json").await.json();
     let mut rejected = BTreeSet::new();
-    for (path, item) in document["paths"].as_object().unwrap() {
+    let mut authorization = String::new();
+    // The first key closes the node, and ends the write key of the other examples.
+    let mut paths = Vec::from_iter(document["paths"].as_object().unwrap());
+    paths.sort_by_key(|(path, _)| path.starts_with("/v1/keys"));
+    for (path, item) in paths {
         for method in METHODS.into_iter().filter(|method| !item[method].is_null()) {
             let (line, body) = example(method, path, &item[method]);
-            let answer = surface.ask(&line, "", body).await;
+            let answer = surface.ask(&line, &authorization, body).await;
+            authorization = administrator(&answer).unwrap_or(authorization);
             if !answer.status.is_success() {
                 rejected.insert((format!("{method} {path}"), answer.failure().1));
                 continue;

@@ -132,7 +132,7 @@ http_address = "{url}"
 url = {backup}
 key_file = "/etc/acquaint/backup.key"
 
-# The same on every node. The cluster imports the keys once, and `acquaint key` changes them later.
+# The same on every node. A start or a reload applies an edit of the keys to the whole cluster.
 [[workspace]]
 name = "{workspace}"
 

@@ -67,13 +67,14 @@ async fn a_jump_changes_no_member_and_messages_still_fire() {
 async fn requests_that_need_the_true_time_wait_for_it() {
     let shop = shop().await;
     let erasure = typed(json!({"keys": ["user_id:ada"], "mode": "forget"}));
+    let operator = caller(&shop.node);
     let key = typed(json!({"name": "shop", "kind": "write"}));
     let key = shop.service.create_key(&key).await.unwrap().key.id;
     let rotation = typed(json!({"overlapSeconds": 60}));
     let periods = typed(json!({"interactionsDays": 100}));
     for (error_ms, expected) in [(400 * DAY, Some(ErrorCode::Unavailable)), (0, None)] {
         shop.node.local.clock().simulate_error(error_ms);
-        let retention = shop.node.lifecycle.set_retention(&caller(&shop.node), periods).await;
+        let retention = shop.node.lifecycle.set_retention(&operator, periods).await;
         let codes = [
             retention.err().map(|error| error.code()),
             shop.service.erase("e", &erasure).await.err().map(|error| error.code()),

@@ -121,8 +121,7 @@ fn list(viewer: &Viewer, mut keys: Vec<KeyBody>, draft: &Fields, notice: Markup)
         @if viewer.is_anonymous {
             p.notice.warn {
                 "Anybody who reaches this server can use it without a key. That ends with the "
-                "first key that may manage keys. Give it all rights, because you then sign in "
-                "with it."
+                "first key. You then also get a token with all rights, and sign in with it."
             }
         }
         .columns { (card("New key", form(viewer, draft))) .wide { (card("All keys", rows)) } }
@@ -223,6 +222,16 @@ fn handover(new: &KeySecretBody) -> Markup {
                 "curl -u " (new.secret) ": " code data-origin { "https://HOST" } "/v1/track "
                 r#"-d '{"userId": "example", "event": "Signed Up"}'"#
             }
+        }
+    };
+    let usage = html! {
+        (usage)
+        @if let Some(administrator) = &new.administrator {
+            p.notice.warn {
+                "This is the first key, so everybody needs one from now on. Copy the following "
+                "token too, and sign in with it. It has all rights, and is never shown again."
+            }
+            pre #administrator .snippet { (administrator.secret) }
         }
     };
     let title = html! { "The key " span translate="no" { (text(&new.key.name)) } " is ready" };
