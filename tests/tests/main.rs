@@ -38,6 +38,7 @@ mod observability;
 mod operations;
 mod power_loss;
 mod priorities;
+mod private_files;
 mod scrub;
 mod sdk;
 mod search_crash;

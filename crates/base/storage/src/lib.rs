@@ -26,6 +26,7 @@
 pub mod codec;
 pub mod command;
 pub mod legacy;
+pub mod private;
 pub mod row;
 
 mod compact;

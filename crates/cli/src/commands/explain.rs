@@ -1,5 +1,7 @@
 //! `acquaint explain`: the links between two identifiers, or all links of one customer.
 
+use std::fs::File;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use acquaint_api::profiles::{
@@ -66,7 +68,13 @@ fn write(path: &Path, drawing: &str) -> anyhow::Result<()> {
     if path.as_os_str() == "-" {
         return Ok(terminal::print(drawing)?);
     }
-    std::fs::write(path, drawing).with_context(|| format!("cannot write {}", path.display()))?;
+    let write = || {
+        let mut file = File::create(path)?;
+        // An earlier drawing keeps its mode when it is replaced.
+        terminal::restrict(&file);
+        file.write_all(drawing.as_bytes())
+    };
+    write().with_context(|| format!("cannot write {}", path.display()))?;
     eprintln!("wrote {}", path.display());
     Ok(())
 }

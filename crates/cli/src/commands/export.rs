@@ -50,6 +50,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         None => client.export_with_safeguards(&arguments.reading.into()).await?,
     };
     if arguments.output.as_os_str() == "-" {
+        crate::terminal::restrict_output();
         copy(response, std::io::stdout().lock()).await?;
         return Ok(Exit::Success);
     }
@@ -87,10 +88,8 @@ impl Output {
         part.push(".part");
         let part = PathBuf::from(part);
         let file = File::create(&part)?;
-        if let Some(metadata) = existing {
-            // A private file stays private.
-            file.set_permissions(metadata.permissions())?;
-        }
+        // An interrupted export can have left this file with another mode.
+        crate::terminal::restrict(&file);
         Ok(Self::Replacement { file, part, path })
     }
 
@@ -166,7 +165,7 @@ mod tests {
         let at = |name: &str| directory.path().join(name);
         fs::create_dir(at("below")).unwrap();
         fs::write(at("below/old"), "previous").unwrap();
-        fs::set_permissions(at("below/old"), fs::Permissions::from_mode(0o600)).unwrap();
+        fs::set_permissions(at("below/old"), fs::Permissions::from_mode(0o644)).unwrap();
         symlink("below/old", at("link")).unwrap();
         symlink(at("link"), at("link-to-link")).unwrap();
         symlink("below/absent", at("dangling")).unwrap();

@@ -139,6 +139,10 @@ pub(crate) enum Command {
 impl Command {
     /// Runs the command to its end.
     pub(crate) async fn run(self) -> anyhow::Result<Exit> {
+        // Other users must read certificates. That command restricts the keys itself.
+        if !matches!(self, Self::Cert(_)) {
+            acquaint_storage::private::create_privately();
+        }
         match self {
             Self::Serve(arguments) => serve::run(arguments).await,
             Self::Demo(arguments) => demo::run(arguments).await,

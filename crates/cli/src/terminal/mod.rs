@@ -21,7 +21,7 @@ pub(crate) use interaction_text::{change_line, interaction_text};
 pub(crate) use profile_text::{name_of, profile_text, withheld_text};
 pub(crate) use progress::Progress;
 pub(crate) use shell::{program, quoted};
-pub(crate) use stdout::{print, print_json};
+pub(crate) use stdout::{print, print_json, restrict, restrict_output};
 pub(crate) use table::table;
 pub(crate) use text::{error_chain, padded, printable, wrapped};
 pub(crate) use values::minute;

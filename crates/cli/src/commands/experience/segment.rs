@@ -229,6 +229,7 @@ async fn members(
         let page = client.members(name, &MembersQuery { limit, page }, &at).await?;
         return output.print(&page, text::members);
     }
+    crate::terminal::restrict_output();
     let mut response = client.members_csv(name, &at).await?;
     while let Some(chunk) = response.chunk().await.context("the file is incomplete")? {
         std::io::stdout().write_all(&chunk)?;

@@ -147,6 +147,7 @@ impl From<Create> for NewKeyBody {
 }
 
 fn print_secret(created: &KeySecretBody, what: &str) -> anyhow::Result<()> {
+    terminal::restrict_output();
     let id = printable(&created.key.id);
     eprintln!("{what} {id}; store its secret now, since it is not shown again:");
     terminal::print(&format!("{}\n", created.secret))?;

@@ -73,6 +73,19 @@ impl Archive {
         Self { target, cluster: HEXLOWER.encode(&node.cluster), generation: node.generation }
     }
 
+    /// Restricts the folder of this backup in a directory, which an earlier release has left
+    /// readable. A share that hangs must not delay the start, so this does not wait.
+    pub(crate) fn make_private(&self) {
+        let Some(folder) = self.target.directory().map(|root| root.join(self.name(""))) else {
+            return;
+        };
+        std::thread::spawn(move || {
+            if let Err(error) = acquaint_storage::private::restrict_tree(&folder) {
+                tracing::warn!("cannot make {} private: {error}", folder.display());
+            }
+        });
+    }
+
     /// The folders of clusters in a target, by generation.
     async fn all(target: &Target) -> Result<Vec<Self>, Error> {
         let archive = |folder: String| {

@@ -75,6 +75,9 @@ impl Staging {
             let dir = data_dir.display();
             Error::Refused(format!("cannot lock {dir} against another restore: {error}"))
         })?;
+        // The directory can be an empty one of the operator. On a file system without modes, the
+        // restore goes on, and the start warns.
+        let _ = acquaint_storage::private::restrict(&lock);
         let staging = Self { data_dir: data_dir.to_owned(), created, _lock: lock };
         let path = staging.path();
         if path.exists() {

@@ -101,7 +101,8 @@ impl Backup {
             wake: Notify::new(),
         };
         local.replica().consensus().serve(Topic::Log, Arc::new(LogService(Arc::downgrade(local))));
-        if backup.archive.is_some() {
+        if let Some(archive) = &backup.archive {
+            archive.make_private();
             backup.metrics.enabled.set(1);
             backup.hold_logs(Some(&FeedCursor::default()));
         }

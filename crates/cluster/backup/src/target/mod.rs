@@ -67,6 +67,14 @@ impl Target {
         Ok(Self { store, url, key, patience: Patience::none(), has_versions: Arc::default() })
     }
 
+    /// The directory of a target that is one.
+    pub(crate) fn directory(&self) -> Option<&std::path::Path> {
+        match &self.url {
+            BackupUrl::Directory(path) => Some(path),
+            BackupUrl::S3 { .. } => None,
+        }
+    }
+
     /// The same target, whose reads and uploads outlast an outage.
     #[must_use]
     pub fn with_patience(self, patience: Patience) -> Self {

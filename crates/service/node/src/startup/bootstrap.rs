@@ -189,7 +189,9 @@ pub(super) fn first(config: &Config) -> NodeRow {
 pub(super) fn open_store(config: &Config) -> Result<Store, Error> {
     acquaint_backup::check_start(config)?;
     // The verifier begins the compactions.
-    Ok(Store::open(&StoreOptions { compacts: false, ..store_options(config) })?)
+    let store = Store::open(&StoreOptions { compacts: false, ..store_options(config) })?;
+    super::private_data::restrict(&config.data_dir);
+    Ok(store)
 }
 
 pub(super) fn store_options(config: &Config) -> StoreOptions {

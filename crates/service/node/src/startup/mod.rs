@@ -6,4 +6,5 @@ mod conversion;
 pub(crate) mod error;
 pub(crate) mod follow_file;
 mod open;
+mod private_data;
 pub(crate) mod provision;

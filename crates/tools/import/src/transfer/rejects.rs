@@ -4,9 +4,10 @@
 //! - A file is created with its first line. An import without rejects leaves no file, and removes
 //!   the one of an earlier import.
 
-use std::fs::{self, File};
+use std::fs::{self, File, Permissions};
 use std::io::{self, BufWriter, Write};
-use std::path::PathBuf;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
 
 use acquaint_api::tracking::{Note, Verdict};
 use serde::Serialize;
@@ -95,6 +96,16 @@ impl Outcomes for Rejects {
     }
 }
 
+/// Creates a file that only its owner can read, also in place of an earlier one.
+fn create_private(path: &Path) -> io::Result<File> {
+    let file = File::create(path)?;
+    if file.metadata()?.is_file() {
+        // Some file systems have no modes, and the rows must not be lost there.
+        let _ = file.set_permissions(Permissions::from_mode(0o600));
+    }
+    Ok(file)
+}
+
 struct LazyFile {
     path: PathBuf,
     file: Option<BufWriter<File>>,
@@ -106,7 +117,7 @@ impl LazyFile {
         let file = match self.file.take() {
             Some(file) => file,
             None => {
-                let mut file = BufWriter::new(File::create(&self.path)?);
+                let mut file = BufWriter::new(create_private(&self.path)?);
                 file.write_all(header.as_bytes())?;
                 file
             }
