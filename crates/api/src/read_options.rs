@@ -3,7 +3,7 @@
 use crate::Position;
 use crate::cluster::Consistency;
 
-/// The options of a read. The default is a local read, which waits for nothing.
+/// The options of a read. The default is a local read of data that is at most a minute old.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadOptions {
     /// The consistency level; by default `session` with `after`, else `local`.

@@ -140,6 +140,9 @@ pub struct ReadConfig {
     /// The longest duration of an export. It keeps replaced and deleted rows on disk.
     #[serde(deserialize_with = "between::<_, u64, 60, 2_592_000>")]
     pub export_s_max: u64,
+    /// The maximum staleness of a read that names none, in milliseconds. 0 is no limit.
+    #[serde(deserialize_with = "between::<_, u64, 0, 2_592_000_000>")]
+    pub staleness_ms_max: u64,
 }
 
 /// Limits of the HTTP server.
@@ -261,7 +264,12 @@ impl Default for IngestConfig {
 
 impl Default for ReadConfig {
     fn default() -> Self {
-        Self { bytes_max: 16 << 20, waiting_max: 512, export_s_max: 21_600 }
+        Self {
+            bytes_max: 16 << 20,
+            waiting_max: 512,
+            export_s_max: 21_600,
+            staleness_ms_max: 60_000,
+        }
     }
 }
 

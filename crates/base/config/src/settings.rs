@@ -40,6 +40,7 @@ reloadable! {
     log.level,
     log.slow_request_ms,
     read.export_s_max,
+    read.staleness_ms_max,
 }
 
 /// Every key of a configuration with its value and origin, without the workspaces.

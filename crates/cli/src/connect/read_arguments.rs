@@ -14,7 +14,7 @@ pub(crate) struct ReadArguments {
     /// Position that the response must include, as an earlier response returned it
     #[arg(long, help_heading = "Consistency", value_name = "POSITION")]
     after: Option<Position>,
-    /// Maximum staleness of the response, in milliseconds
+    /// Maximum staleness of the response, in milliseconds; by default a minute
     #[arg(long, help_heading = "Consistency", value_name = "MILLISECONDS")]
     max_staleness_ms: Option<u64>,
     /// Purpose of the read, such as support; it decides what the response contains; by default that

@@ -84,8 +84,8 @@ impl Reach {
         if !lost.is_empty() {
             problems.push(format!(
                 "no read index of {} for {} s: the leader or a majority of the voters is down or \
-                 unreachable; writes to these groups and strong reads fail, and local reads \
-                 continue with increasingly stale data",
+                 unreachable; writes to these groups and strong reads fail, and other reads \
+                 do once their data is older than read.staleness_ms_max",
                 lost.join(", "),
                 age.as_secs()
             ));

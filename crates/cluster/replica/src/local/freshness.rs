@@ -6,6 +6,8 @@
 //! | session | everything that the given position covers |
 //! | local | everything that this node has applied; `max_staleness` bounds its age |
 //!
+//! - A read without `max_staleness` is at most `read.staleness_ms_max` old, at every level. The
+//!   regular beacons prove that, so such a read waits for nothing on a healthy node.
 //! - Strong reads share read barriers. They are linearizable for each anchor and for each vertex of
 //!   the identity graph, but are no snapshot across groups.
 //! - At every level, a response can report an upper bound of its staleness, and a position. The
@@ -25,6 +27,9 @@ use acquaint_error::Error;
 use futures::future::BoxFuture;
 
 use crate::LocalReplica;
+
+/// The longest wait of a stale node for its cluster. Its callers do better at another node.
+const RECENT_WAIT_MAX: Duration = Duration::from_secs(2);
 
 /// The guarantee that a read asks for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,6 +51,13 @@ pub struct Freshness {
     pub age_ms: Option<u64>,
 }
 
+impl Freshness {
+    fn of(at: &ReadGuarantee, age: Option<Duration>) -> Self {
+        let age_ms = age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX));
+        Self { consistency: at.consistency, age_ms }
+    }
+}
+
 impl LocalReplica {
     /// Waits until this node can give the guarantee, and returns its freshness.
     pub async fn ensure_fresh(&self, at: &ReadGuarantee) -> Result<Freshness, Error> {
@@ -59,15 +71,67 @@ impl LocalReplica {
         if at.consistency == Consistency::Strong || is_stale {
             // The barrier begins after the request, so it satisfies every staleness bound.
             reached = Some(self.barrier().await?);
+        } else if !self.is_recent(age) {
+            match staleness_max {
+                // The caller accepts old data. Identity cannot catch up on a node that is cut off.
+                Some(_) => return Ok(Freshness::of(at, age)),
+                None => self.become_recent().await?,
+            }
+            reached = self.replica().consensus().last_read_point();
+        } else if staleness_max.is_none() {
+            return Ok(Freshness::of(at, age));
         }
         if at.consistency == Consistency::Strong || staleness_max.is_some() {
             self.replica().wait_all_identified(self.wait_max()).await?;
         }
-        let age = reached.map(|reached| reached.began.elapsed());
-        Ok(Freshness {
-            consistency: at.consistency,
-            age_ms: age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
+        Ok(Freshness::of(at, reached.map(|reached| reached.began.elapsed())))
+    }
+
+    /// Whether data of this age is recent enough for a read without `max_staleness`.
+    pub fn is_recent(&self, age: Option<Duration>) -> bool {
+        let max = Duration::from_millis(self.config.load().read.staleness_ms_max);
+        max.is_zero() || age.is_some_and(|age| age <= max)
+    }
+
+    /// Fails unless the replicas of this node are recent, or become so within a moment.
+    #[inline(never)]
+    fn become_recent(&self) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let config = self.config();
+            if config.cluster.is_alone() {
+                // Nothing is written that this node lacks.
+                return Ok(());
+            }
+            let attempt =
+                async { self.has_recent_replicas().await || self.barrier().await.is_ok() };
+            match tokio::time::timeout(RECENT_WAIT_MAX, attempt).await {
+                Ok(true) => Ok(()),
+                Ok(false) | Err(_) => Err(Error::Unavailable {
+                    message: format!(
+                        "cannot read: this node is cut off or behind, and its data can be older than \
+                         read.staleness_ms_max ({} ms); ask another node, or accept older data with \
+                         `max_staleness`",
+                        config.read.staleness_ms_max
+                    ),
+                }),
+            }
         })
+    }
+
+    /// Whether each group on this node has applied a recent read index. A lost group of other nodes
+    /// fails only the reads that need it.
+    async fn has_recent_replicas(&self) -> bool {
+        let consensus = self.replica().consensus();
+        for group in self.groups().filter(|group| group.is_local()) {
+            let is_recent = self.is_recent(consensus.unconfirmed_for(group.id()));
+            let Some(index) = consensus.last_read_index(group.id()).filter(|_| is_recent) else {
+                return false;
+            };
+            if group.reach(index, RECENT_WAIT_MAX).await.is_err() {
+                return false;
+            }
+        }
+        true
     }
 
     /// Waits until lookups on this node include everything that was acknowledged before the call.

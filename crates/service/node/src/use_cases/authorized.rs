@@ -101,6 +101,17 @@ impl<S> Authorized<S> {
         })
     }
 
+    /// Runs a read that takes no guarantee, unless the data of the node is too old for any read.
+    pub(super) fn recent<'a, T: Send + 'a>(
+        &'a self,
+        read: impl Future<Output = Result<T, Error>> + Send + 'a,
+    ) -> Running<'a, T> {
+        Box::pin(async move {
+            self.node.local.ensure_fresh(&ReadGuarantee::default()).await?;
+            read.await
+        })
+    }
+
     /// The result of a read that has just ended.
     pub(super) fn finish<T, E>(&self, freshness: Freshness, outcome: Result<T, E>) -> Read<T, E> {
         Read { reached: Reached { freshness, position: self.node.local.position() }, outcome }

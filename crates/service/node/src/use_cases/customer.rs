@@ -1,5 +1,7 @@
 //! The use cases about the customer of one key. They are all that a token for one customer can do.
 
+use std::time::Duration;
+
 use acquaint_api::context::{ContextBody, ContextQuery};
 use acquaint_api::profiles::{
     ClaimedProfileBody, IdentifiersBody, StatedBody, StatementRequest, TimelinePage,
@@ -57,6 +59,11 @@ impl Authorized<ReadOne> {
         let members = self.key(key).map(|key| self.as_member(&key)).unwrap_or_default();
         self.read_members(members, at, async move {
             let now = jiff::Timestamp::now();
+            // The parts need no second wait, but must accept data as old as the caller does.
+            let is_lenient =
+                |max: &u64| !self.node.local.is_recent(Some(Duration::from_millis(*max)));
+            let query = &mut query.clone();
+            query.at.max_staleness_ms = at.max_staleness_ms.filter(is_lenient);
             acquaint_context::context_with_period(&self.service(), key, query, period, now).await
         })
     }

@@ -78,7 +78,7 @@ impl Authorized<ProfilesRead> {
         bearer: Option<&'a str>,
         request: &'a CustomerTokenRequest,
     ) -> Running<'a, CustomerTokenBody> {
-        Box::pin(self.node.create_customer_token(&self.caller, bearer, request))
+        self.recent(self.node.create_customer_token(&self.caller, bearer, request))
     }
 
     /// The customers who match a person.

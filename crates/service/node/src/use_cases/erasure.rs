@@ -8,13 +8,16 @@ use acquaint_api::scrub::ScrubBody;
 
 use super::Authorized;
 use super::authorized::Running;
-use super::forwarding::calls;
+use super::forwarding::{calls, recent_reads};
 use super::scopes::Erase;
 
 impl Authorized<Erase> {
-    calls! {
+    recent_reads! {
         /// The data that an erasure would remove.
         preview_erasure(request: &ErasureRequest) -> ErasurePreviewBody = lifecycle.preview_erasure;
+    }
+
+    calls! {
         /// Begins an erasure.
         erase(id: &str, request: &ErasureRequest) -> ErasureBody = lifecycle.erase;
         /// The progress of an erasure, or its receipt.

@@ -14,7 +14,7 @@ use tokio::sync::mpsc::Receiver;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
-use super::forwarding::{calls, reads};
+use super::forwarding::{reads, recent_reads};
 use super::scopes::{AuditRead, ChangesRead, Export};
 
 /// The parts of an export. An early end sends an error last.
@@ -61,7 +61,7 @@ impl Authorized<Export> {
         transitions(query: &TransitionsQuery) -> TransitionsBody = segments.transitions;
     }
 
-    calls! {
+    recent_reads! {
         /// The inputs of the partition.
         evidence() -> Chunks = reports.evidence;
     }

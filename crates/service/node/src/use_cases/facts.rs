@@ -15,7 +15,7 @@ use acquaint_replica::ReadGuarantee;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
-use super::forwarding::{calls, reads};
+use super::forwarding::{calls, reads, recent_reads};
 use super::scopes::{FactsRead, FactsWrite, Restore};
 
 impl Authorized<FactsRead> {
@@ -30,9 +30,12 @@ impl Authorized<FactsRead> {
         merge_runs() -> MergeRunsBody = merge_runs;
     }
 
-    calls! {
+    recent_reads! {
         /// The problems that keep customers apart.
         doctor() -> DoctorBody = reports.examine_identity;
+    }
+
+    calls! {
         /// The epochs of the identity rules.
         rules() -> RulesBody = rules;
     }
@@ -44,7 +47,7 @@ impl Authorized<FactsRead> {
 
     /// The same, with all that their connectors have left out.
     pub fn sources_report(&self) -> Running<'_, SourcesReport> {
-        Box::pin(async move {
+        self.recent(async move {
             let sources = self.node.reports.list_sources(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
             Ok(self.node.connectors.describe(&workspace.name, sources))

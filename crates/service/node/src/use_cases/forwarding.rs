@@ -34,4 +34,19 @@ macro_rules! calls {
     )*};
 }
 
-pub(super) use {calls, reads};
+/// Declares reads that show customers and take no guarantee. They get the default one.
+macro_rules! recent_reads {
+    ($(
+        $(#[$doc:meta])*
+        $name:ident($($argument:ident: &$type:ty),*) -> $body:ty = $($method:ident).+;
+    )*) => {$(
+        $(#[$doc])*
+        pub fn $name<'a>(
+            &'a self $(, $argument: &'a $type)*
+        ) -> super::authorized::Running<'a, $body> {
+            self.recent(self.node.$($method).+(&self.caller $(, $argument)*))
+        }
+    )*};
+}
+
+pub(super) use {calls, reads, recent_reads};

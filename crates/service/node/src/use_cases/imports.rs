@@ -25,7 +25,7 @@ impl Authorized<Erase> {
         run: ImportRun,
         query: &'a KeptRefusalsQuery,
     ) -> Running<'a, KeptRefusalsBody> {
-        Box::pin(self.node.lifecycle.kept_refusals(&self.caller, run, query))
+        self.recent(self.node.lifecycle.kept_refusals(&self.caller, run, query))
     }
 
     /// The runs in the next part of the workspace.

@@ -31,6 +31,6 @@ impl Authorized<Ingest> {
         identity_hash: &'a str,
         options: &'a LookupOptions,
     ) -> Running<'a, Bytes> {
-        Box::pin(self.node.query.lookup_own(&self.caller, user_id, identity_hash, options))
+        self.recent(self.node.query.lookup_own(&self.caller, user_id, identity_hash, options))
     }
 }

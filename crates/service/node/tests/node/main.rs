@@ -51,6 +51,7 @@ mod secrets;
 mod segments;
 mod slots;
 mod sources;
+mod staleness;
 mod steps;
 mod stories;
 mod strands;

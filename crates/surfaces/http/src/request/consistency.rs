@@ -47,7 +47,8 @@ pub(crate) struct ReadParameters {
     consistency: Option<Consistency>,
     /// A position that the response must include.
     after: Option<String>,
-    /// The maximum staleness of the response, in milliseconds.
+    /// The maximum staleness of the response, in milliseconds. The default is that of the node, a
+    /// minute unless it is configured otherwise.
     max_staleness: Option<u64>,
     /// The purpose of the read, such as `support`. The response contains only the data that the
     /// purpose includes, and lists the rest in `withheld`. The default is the purpose of the token.
