@@ -31,6 +31,8 @@ pub enum Topic {
     Log,
     /// The wall clock of the node.
     Clock,
+    /// Whether the disk of the node has room for writes.
+    Disk,
 }
 
 /// A part of a node that answers questions of other nodes about its replicas.

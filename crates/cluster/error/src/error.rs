@@ -44,7 +44,7 @@ pub enum Error {
 
     /// The disk is nearly full.
     #[error(
-        "free disk space of {free_bytes} bytes is below disk_free_bytes_min ({free_bytes_min}): free some space; reads continue"
+        "free disk space of {free_bytes} bytes is below disk_free_bytes_min ({free_bytes_min}), so this node refuses writes: free some space; reads continue"
     )]
     DiskLow {
         /// Free bytes.

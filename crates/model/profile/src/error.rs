@@ -35,6 +35,16 @@ pub enum Error {
         /// The limit.
         bytes_max: usize,
     },
+    /// Traits, properties or a context take too much room.
+    #[error(
+        "the values count as {bytes} bytes, which exceeds limit {bytes_max}: each integer counts as 9 bytes, however short it is"
+    )]
+    ValuesTooLarge {
+        /// Their size.
+        bytes: usize,
+        /// The limit.
+        bytes_max: usize,
+    },
     /// The value is empty.
     #[error("{what} is empty")]
     Empty {

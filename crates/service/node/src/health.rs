@@ -1,5 +1,7 @@
 //! The health of a node: whether it can serve requests, and the reasons if it cannot.
 
+use std::sync::atomic::Ordering;
+
 use acquaint_api::profiles::{DiskBody, GroupBody, HealthBody};
 use acquaint_replica::{low, stalled_disk};
 use acquaint_transport::{PeerStatus, RefusalCode};
@@ -59,8 +61,9 @@ impl Node {
             problems.push(low(free_bytes, free_bytes_min).to_string());
         }
         problems.extend(self.local.clock().problems());
+        let others_serve_better = is_low && self.peer_has_room.load(Ordering::Relaxed);
         HealthBody {
-            ready: serves && !self.local.is_stopping(),
+            ready: serves && !self.local.is_stopping() && !others_serve_better,
             writable: serves && reach.takes_messages() && !is_low,
             node_id: self.local.id().0,
             problems,

@@ -95,6 +95,8 @@ pub struct Node {
     /// Whether the node has caught up with its cluster since its start, and has written its
     /// configuration to the registry.
     ready: AtomicBool,
+    /// Whether another node had room on its disk when that of this one was last low.
+    pub(crate) peer_has_room: AtomicBool,
     /// The workers that need the whole node. The replica has those of the groups.
     workers: Mutex<Vec<RunningWorker<TokioRuntime>>>,
 }
@@ -156,6 +158,7 @@ impl Node {
             token_keys: TokenKeys::default(),
             transport,
             ready: AtomicBool::new(false),
+            peer_has_room: AtomicBool::new(false),
             workers: Mutex::default(),
         })
     }

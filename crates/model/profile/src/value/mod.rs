@@ -93,8 +93,8 @@ impl Value {
         }
     }
 
-    /// The approximate size in bytes: the length of all texts and names, and one byte for each
-    /// value.
+    /// The approximate size in bytes: the length of all texts and names, eight bytes for each
+    /// integer, and one more byte for each value.
     pub fn size_bytes(&self) -> usize {
         size_bytes(self.borrowed())
     }
@@ -159,7 +159,7 @@ fn size_bytes(value: ValueRef<'_>) -> usize {
 
 fn check_size(bytes: usize) -> Result<(), Error> {
     if bytes > Value::BYTES_MAX {
-        return Err(Error::TooLong { what: "a value".into(), bytes_max: Value::BYTES_MAX });
+        return Err(Error::ValuesTooLarge { bytes, bytes_max: Value::BYTES_MAX });
     }
     Ok(())
 }
@@ -242,8 +242,10 @@ mod tests {
         assert!(Value::from_json(text(Value::BYTES_MAX - 1)).is_ok());
         assert!(matches!(
             Value::from_json(text(Value::BYTES_MAX)),
-            Err(Error::TooLong { bytes_max: Value::BYTES_MAX, .. })
+            Err(Error::ValuesTooLarge { bytes_max: Value::BYTES_MAX, .. })
         ));
+        let zeros = Value::from_json(vec![0; 4_000].into()).unwrap_err().to_string();
+        assert!(zeros.starts_with("the values count as 36001 bytes") && zeros.contains("integer"));
     }
 
     #[test]

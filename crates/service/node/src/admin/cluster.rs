@@ -48,6 +48,10 @@ impl Node {
         problems.extend(damaged.into_iter().map(|node| {
             format!("the data of node {node} is damaged: replace it; its `/health/ready` says how")
         }));
+        let low = self.disks_of_peers().await?.into_iter().filter(|(_, is_low)| *is_low);
+        problems.extend(low.map(|(node, _)| {
+            format!("the disk of node {node} is low, so it refuses writes: free some space there")
+        }));
         problems.extend(proposals::waiting_upgrade(self.local.store())?);
         if cluster.read_replica && survey.votes(self.local.id()) > 0 {
             problems.push("this read replica still votes: plan and apply a layout".to_owned());

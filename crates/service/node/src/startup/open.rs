@@ -31,6 +31,7 @@ use super::provision::{provision, slot_map};
 use crate::admin::admission::RegistryAdmission;
 use crate::worker::automatic_merges::AutomaticMerges;
 use crate::worker::comparison::Comparison;
+use crate::worker::disk_watcher::DiskWatcher;
 use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::{MembershipReconciler, allow_commands, announce};
 use crate::worker::startup::Startup;
@@ -119,6 +120,7 @@ impl Node {
         if node.transport().is_some() {
             node.start_worker(MembershipReconciler::new(node));
             node.start_worker(StoryRulesWriter::new(node));
+            node.start_worker(DiskWatcher::new(node));
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }

@@ -2,6 +2,7 @@
 
 pub(crate) mod automatic_merges;
 pub(crate) mod comparison;
+pub(crate) mod disk_watcher;
 pub(crate) mod issuer_keys;
 pub(crate) mod membership;
 pub(crate) mod startup;

@@ -62,9 +62,31 @@ async fn writes_are_refused_on_a_full_disk_and_reads_go_on() {
     let node = Node::open(full).await.unwrap();
     let refused = try_ingest(&node, &[track("m2", "u1", "A")], &IngestOptions::default()).await;
     assert_eq!(refused.unwrap_err().code(), ErrorCode::DiskLow);
-    assert!(!node.health().writable);
+    let health = node.health();
+    assert!(health.ready && !health.writable && health.problems[0].contains("refuses writes"));
     lookup(&node, "user_id:u1").await.unwrap();
     node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_with_a_low_disk_is_not_ready_and_every_node_names_it() {
+    let mut cluster = super::cluster::Cluster::start(1).await;
+    cluster.restart_configured(2, |config| config.disk_free_bytes_min = u64::MAX).await;
+    let low = &cluster.nodes[2];
+    let problem = format!("the disk of node {} is low", low.local.id());
+    for node in &cluster.nodes[..2] {
+        super::cluster::until_done(async || {
+            let problems = node.cluster().await?.problems;
+            let is_named = problems.iter().any(|one| one.starts_with(&problem));
+            is_named
+                .then_some(())
+                .ok_or_else(|| acquaint_node::Error::conflict(problems.join("; ")))
+        })
+        .await;
+    }
+    until("the end of its readiness", || !low.health().ready).await;
+    assert!(low.health().problems.iter().any(|one| one.contains("refuses writes")));
+    cluster.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

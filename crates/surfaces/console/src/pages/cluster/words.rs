@@ -13,6 +13,7 @@ const TASKS: &[(&str, &str)] = &[
     ("backup-points", "Back up recent changes"),
     ("clock", "Check the clocks of the servers"),
     ("comparison", "Compare the copies of the data"),
+    ("disk-watcher", "Compare the free disk space of the servers"),
     ("eraser", "Erase customers"),
     ("erasure-tracker", "Follow the progress of erasures"),
     ("evidence-delivery", "Pass on new links between identifiers"),
