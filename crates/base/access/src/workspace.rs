@@ -9,8 +9,8 @@ use acquaint_identity::{EvidenceIdentifier, Rank};
 use acquaint_profile::reading::OptOuts;
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{
-    Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules, ProfileId,
-    Region, WorkspaceId, WorkspaceSecret,
+    ConsentPurposes, Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules,
+    ProfileId, Region, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{
@@ -71,6 +71,8 @@ pub struct Workspace {
     pub order_sources: OrderSources,
     /// The rules for stories.
     pub story: StoryRules,
+    /// The consent purposes of its configuration.
+    pub consent_purposes: Arc<ConsentPurposes>,
     /// The purposes that its opt-outs refuse.
     pub opt_outs: OptOuts,
     /// The rules for traits.
@@ -106,6 +108,7 @@ impl Workspace {
             settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.revision)),
             experience,
             story,
+            consent_purposes: Arc::default(),
             opt_outs: OptOuts::default(),
             trait_rules: TraitRules::new(),
             id: row.id,
@@ -130,6 +133,13 @@ impl Workspace {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         self.settings_hash = hasher.hash_one((self.settings_hash, &rules));
         self.trait_rules = rules;
+    }
+
+    /// Sets its consent purposes, which cached responses depend on.
+    pub fn set_consent_purposes(&mut self, purposes: ConsentPurposes) {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        self.settings_hash = hasher.hash_one((self.settings_hash, &purposes));
+        self.consent_purposes = Arc::new(purposes);
     }
 
     /// Sets the state of its things, which cached responses depend on.

@@ -19,7 +19,8 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{CONNECTOR_COMMANDS, THING_COMMANDS};
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
-    SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting, trait_rules_setting,
+    SettingRow, StoryRules, UndoRow, WorkspaceRow, consent_purposes_setting, opt_outs_setting,
+    trait_rules_setting,
 };
 use acquaint_storage::{GroupId, Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
@@ -128,6 +129,7 @@ impl Workspaces {
         let (mut experiences, mut retentions) = (BTreeMap::new(), BTreeMap::new());
         let (mut opt_outs, mut undos) = (BTreeMap::new(), BTreeMap::new());
         let (mut trait_rules, mut with_things) = (BTreeMap::new(), BTreeSet::new());
+        let mut consent_purposes = BTreeMap::new();
         for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
             let Key::Setting { name } = key else { continue };
             match row {
@@ -137,6 +139,7 @@ impl Workspaces {
                 SettingRow::Retention(row) => retentions.extend([(name, row)]),
                 SettingRow::Undo(row) => undos.extend([(name, row)]),
                 SettingRow::OptOuts(purposes) => opt_outs.extend([(name, purposes)]),
+                SettingRow::ConsentPurposes(all) => consent_purposes.extend([(name, all)]),
                 SettingRow::TraitRules(rules) => trait_rules.extend([(name, rules)]),
                 SettingRow::Things(workspace) => with_things.extend([workspace]),
                 _ => {}
@@ -167,6 +170,9 @@ impl Workspaces {
             workspace.undo = undos.remove(&UndoRow::setting(workspace.id));
             workspace.opt_outs =
                 opt_outs.remove(&opt_outs_setting(workspace.id)).unwrap_or_default();
+            if let Some(all) = consent_purposes.remove(&consent_purposes_setting(workspace.id)) {
+                workspace.set_consent_purposes(all);
+            }
             if let Some(rules) = trait_rules.remove(&trait_rules_setting(workspace.id)) {
                 workspace.set_trait_rules(rules);
             }

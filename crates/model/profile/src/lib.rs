@@ -25,6 +25,8 @@
 //! ```
 #![warn(clippy::float_arithmetic)]
 
+mod consent_purposes;
+mod consents_in_force;
 mod digest;
 mod error;
 #[cfg(test)]
@@ -43,6 +45,10 @@ mod settlement;
 mod value;
 mod workspace;
 
+pub use consent_purposes::{
+    BUILTIN_PURPOSES, ConsentPurposes, MARKETING, builtin_purpose, purpose_key, same_purpose,
+    unknown_purpose,
+};
 pub use digest::{IdentifierId, KeyId, StrandId, strand_id};
 pub use error::Error;
 pub use identifier::{

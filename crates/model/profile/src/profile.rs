@@ -1,18 +1,22 @@
 //! Profiles: the sum of the rollups of one person.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use crate::rollup::{Consent, Entry, InForce, Orders, Rollup};
-use crate::{Currency, Map, Monoid, OrderRules, Timestamp, Value};
+use crate::rollup::{Entry, Orders, Rollup};
+use crate::{ConsentPurposes, Currency, Map, Monoid, OrderRules, Timestamp, Value};
 
 /// Everything known about one person.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Profile {
     /// The sum of the person's rollups.
     pub rollup: Rollup,
+    /// The consent purposes of the workspace.
+    pub purposes: Arc<ConsentPurposes>,
 }
 
-/// Adds rollups up to a profile. The order of the rollups does not matter.
+/// Adds rollups up to a profile. The order of the rollups does not matter. The profile knows
+/// only the built-in consent purposes.
 ///
 /// ```
 /// use std::collections::BTreeMap;
@@ -60,7 +64,7 @@ pub fn fold(rollups: impl IntoIterator<Item = Rollup>) -> Profile {
     for rollup in rollups {
         sum.absorb(rollup);
     }
-    Profile { rollup: sum }
+    Profile { rollup: sum, purposes: Arc::default() }
 }
 
 impl Profile {
@@ -85,20 +89,6 @@ impl Profile {
         let consents = self.rollup.consents.entries.values();
         let expiries = expiries.chain(consents.filter_map(|entry| entry.value.expires()));
         expiries.filter(|expires| *expires > at).min()
-    }
-
-    /// The consent in force for each purpose, with a contradicting one of a public key.
-    pub fn consents(&self) -> impl Iterator<Item = InForce<'_, String, Consent>> {
-        self.rollup.consents.in_force().map(|held| {
-            let claimed = held.claimed.filter(|claim| claim.value != held.entry.value);
-            InForce { claimed, ..held }
-        })
-    }
-
-    /// Whether the consent in force for a purpose is granted at a time.
-    pub fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
-        let mut consents = self.consents();
-        consents.any(|held| held.subject == purpose && held.entry.value.is_granted(at))
     }
 
     /// The rules of a workspace for this customer, whose own order of a server is enough for only

@@ -18,7 +18,7 @@ use acquaint_cx::{Contribution, Outline};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
-use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_profile::{Timestamp, WorkspaceId, same_purpose};
 use acquaint_replica::Clock;
 use acquaint_storage::DerivedView;
 use acquaint_storage::row::{MembershipCause, SegmentRow};
@@ -216,7 +216,9 @@ impl CustomerRow {
 
     /// Whether it has a consent that has not ended at this time.
     pub fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
-        self.consents.iter().any(|(own, end)| own == purpose && end.is_none_or(|end| at < end))
+        self.consents
+            .iter()
+            .any(|(own, end)| same_purpose(own, purpose) && end.is_none_or(|end| at < end))
     }
 }
 

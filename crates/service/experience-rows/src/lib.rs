@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 /// The folder of the store in the data directory.
 pub const FOLDER: &str = "experience";
 /// The version of the rows and of their meaning. With another one, they are built again.
-pub const FORMAT: u32 = 11;
+pub const FORMAT: u32 = 12;
 
 /// A key with its new value, or with none to delete it.
 pub type Write = (Vec<u8>, Option<Vec<u8>>);

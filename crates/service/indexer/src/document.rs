@@ -10,7 +10,7 @@ use acquaint_profile::reading::plain_name;
 use acquaint_profile::rollup::Tally;
 use acquaint_profile::{
     FIRST_NAME_TRAITS, FULL_NAME_TRAITS, IdentifierId, Interaction, LAST_NAME_TRAITS, Profile,
-    ProfileId, Timestamp,
+    ProfileId, Timestamp, purpose_key,
 };
 use acquaint_query::{ReadContext, is_complete, timeline};
 use acquaint_search::{Activity, Named, Passages, Period, ProfileDocument, VALUES_MAX};
@@ -179,10 +179,10 @@ fn add_preferences(document: &mut ProfileDocument, profile: &Profile, at: Timest
 
 fn add_consents(document: &mut ProfileDocument, profile: &Profile) {
     let granted = profile.consents().filter(|held| held.entry.value.is_unlimited());
-    document.consents = granted.map(|held| held.subject.clone()).collect();
+    document.consents = granted.map(|held| purpose_key(held.subject)).collect();
     let expiring = profile
         .consents()
-        .filter_map(|held| Some((held.subject.clone(), held.entry.value.expires()?)));
+        .filter_map(|held| Some((purpose_key(held.subject), held.entry.value.expires()?)));
     document.expiring_consents = expiring.collect();
 }
 

@@ -28,7 +28,7 @@ pub(crate) fn visibility(disclosure: &Disclosure, aliases: &Aliases) -> Result<V
     let visibility =
         Visibility::new(move |field| finds_by(&purpose, field, &aliases), measures).at(now());
     Ok(match disclosure.consent() {
-        Some(consent) => visibility.with_consent(consent, now()),
+        Some(consent) => visibility.with_consent(acquaint_profile::purpose_key(consent), now()),
         None => visibility,
     })
 }

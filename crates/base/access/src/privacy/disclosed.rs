@@ -95,7 +95,7 @@ impl<'a> Disclosed<'a> {
         let purpose = self.purpose.filter(|_| self.has_consent)?;
         let is_unlisted = |consent: &&String| !purpose.shows_entry(Section::Consents, consent);
         let consent = purpose.consent.as_ref().filter(is_unlisted)?;
-        profile.consents().find(|held| held.subject == consent)?.entry.value.expires()
+        profile.consent(consent)?.entry.value.expires()
     }
 
     /// The next end of a visible preference or consent, or of the consent that the purpose needs.
@@ -343,7 +343,9 @@ impl<'a> Disclosed<'a> {
             Some(_) if !self.has_consent && section != Section::Consents => {
                 Some(WithheldReason::Consent)
             }
-            Some(Names::Listed(_) | Names::NotInternal(_)) => Some(WithheldReason::Purpose),
+            Some(Names::Listed(_) | Names::Purposes(_) | Names::NotInternal(_)) => {
+                Some(WithheldReason::Purpose)
+            }
             Some(Names::All) if section == Section::Events && purpose.events != ALL => {
                 Some(WithheldReason::Purpose)
             }
@@ -355,7 +357,9 @@ impl<'a> Disclosed<'a> {
         match &self.purpose?.interactions {
             None => Some(WithheldReason::Purpose),
             Some(_) if !self.has_consent => Some(WithheldReason::Consent),
-            Some(Names::Listed(_) | Names::NotInternal(_)) => Some(WithheldReason::Purpose),
+            Some(Names::Listed(_) | Names::Purposes(_) | Names::NotInternal(_)) => {
+                Some(WithheldReason::Purpose)
+            }
             Some(Names::All) => None,
         }
     }

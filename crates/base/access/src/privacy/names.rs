@@ -1,6 +1,7 @@
 //! Lists of names in a privacy policy.
 
 use acquaint_profile::reading::is_internal_trait;
+use acquaint_profile::{purpose_key, same_purpose};
 
 /// The names that a purpose includes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -9,6 +10,8 @@ pub enum Names {
     All,
     /// These names. One with a `*` at the end stands for all that begin with it.
     Listed(Vec<String>),
+    /// The same for consent purposes, each in all its spellings.
+    Purposes(Vec<String>),
     /// Those of these traits that are not internal.
     NotInternal(Box<Self>),
 }
@@ -22,7 +25,8 @@ impl Names {
     /// Adds the names of another list.
     pub fn add(&mut self, other: Self) {
         match (&mut *self, other) {
-            (Self::Listed(names), Self::Listed(others)) => names.extend(others),
+            (Self::Listed(names), Self::Listed(others))
+            | (Self::Purposes(names), Self::Purposes(others)) => names.extend(others),
             _ => *self = Self::All,
         }
     }
@@ -35,6 +39,10 @@ impl Names {
             Self::Listed(names) => names.iter().any(|listed| match listed.strip_suffix('*') {
                 Some(start) => name.starts_with(start),
                 None => name == listed,
+            }),
+            Self::Purposes(names) => names.iter().any(|listed| match listed.strip_suffix('*') {
+                Some(start) => purpose_key(name).starts_with(&purpose_key(start)),
+                None => same_purpose(name, listed),
             }),
         }
     }

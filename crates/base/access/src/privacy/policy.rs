@@ -157,7 +157,10 @@ fn read_field(field: &str, namespaces: &Namespaces) -> Result<(Section, Names), 
     if section == Section::Identifiers && !entry.ends_with('*') {
         namespaces.require(entry).map_err(|error| error.to_string())?;
     }
-    Ok((section, Names::of(vec![entry.to_owned()])))
+    Ok(match Names::of(vec![entry.to_owned()]) {
+        Names::Listed(names) if section == Section::Consents => (section, Names::Purposes(names)),
+        names => (section, names),
+    })
 }
 
 fn at_line(text: &str, offset: usize, message: &str) -> String {

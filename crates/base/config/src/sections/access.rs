@@ -74,6 +74,9 @@ pub struct WorkspaceConfig {
     /// The workspace's own names of events and properties.
     #[serde(default)]
     pub aliases: AliasesConfig,
+    /// The consent purposes beside the built-in ones.
+    #[serde(default)]
+    pub consent_purposes: acquaint_profile::ConsentPurposes,
     /// The purposes that opt-outs refuse.
     #[serde(default)]
     pub opt_outs: OptOutsConfig,

@@ -37,6 +37,13 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
             |reason| ("opt_outs", format!("invalid opt-outs of workspace `{name}`: {reason}"));
         workspace.opt_outs.check().map_err(invalid)?;
         let invalid = |reason| {
+            (
+                "consent_purposes",
+                format!("invalid consent purposes of workspace `{name}`: {reason}"),
+            )
+        };
+        workspace.check_consent_purposes().map_err(invalid)?;
+        let invalid = |reason| {
             ("trait_rules", format!("invalid trait rules of workspace `{name}`: {reason}"))
         };
         crate::trait_rules::check(&workspace.trait_rules).map_err(invalid)?;

@@ -8,6 +8,7 @@ pub(crate) mod backup;
 pub(crate) mod changes;
 pub(crate) mod cluster;
 pub(crate) mod connector;
+mod consent_purposes;
 pub(crate) mod duplicates;
 pub(crate) mod experience;
 pub(crate) mod oauth;

@@ -291,6 +291,13 @@ pub enum RegistryCommand {
     },
     /// Gives access keys the secrets and rights that a configuration file has for them.
     ConfigureAccessKeys(super::ConfiguredKeys),
+    /// Replaces the consent purposes of a workspace.
+    SetConsentPurposes {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The purposes.
+        purposes: acquaint_profile::ConsentPurposes,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -451,6 +458,7 @@ impl Command for RegistryCommand {
             Self::ChangeAnnotator { .. } => super::AnnotatorRow::COMMANDS,
             Self::SetTraitRules { .. } => TRAIT_RULE_COMMANDS,
             Self::SeeThing { .. } => THING_COMMANDS,
+            Self::SetConsentPurposes { .. } => COMMANDS,
         }
     }
 }

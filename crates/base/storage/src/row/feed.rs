@@ -118,6 +118,8 @@ pub enum AllChanged {
     TooMany,
     /// Another privacy policy is in force. Only what purposes see has changed.
     Policy,
+    /// An opt-out of `marketing` may refuse other purposes.
+    ConsentPurposes,
 }
 
 /// A set of sections of a profile: those that only some interactions change. All interactions

@@ -224,6 +224,9 @@ pub enum SettingRow {
     /// A workspace with messages under the ids of things. The setting has the name
     /// [`super::things_setting`].
     Things(WorkspaceId),
+    /// The consent purposes of a workspace. The setting has the name
+    /// [`super::consent_purposes_setting`].
+    ConsentPurposes(acquaint_profile::ConsentPurposes),
 }
 
 /// The privacy policy of a workspace.

@@ -38,6 +38,12 @@ pub fn opt_outs_setting(workspace: WorkspaceId) -> String {
     format!("opt-outs-{workspace}")
 }
 
+/// The name of the setting with the consent purposes of a workspace.
+#[must_use]
+pub fn consent_purposes_setting(workspace: WorkspaceId) -> String {
+    format!("consent-purposes-{workspace}")
+}
+
 /// The name of the setting with a workspace's rules for traits.
 #[must_use]
 pub fn trait_rules_setting(workspace: WorkspaceId) -> String {

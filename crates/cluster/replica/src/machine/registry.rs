@@ -11,8 +11,8 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{AnnotatorRow, LifecycleCommand, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
     AllChanged, BackupRow, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow,
-    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting, things_setting,
-    trait_rules_setting,
+    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, consent_purposes_setting,
+    opt_outs_setting, things_setting, trait_rules_setting,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -121,6 +121,13 @@ impl Machine for RegistryMachine {
             RegistryCommand::SetOptOuts { workspace, opt_outs } => {
                 let key = Key::Setting { name: opt_outs_setting(workspace) };
                 batch.put(&key, &SettingRow::OptOuts(opt_outs));
+                RegistryOutcome::Done
+            }
+            RegistryCommand::SetConsentPurposes { workspace, purposes } => {
+                let key = Key::Setting { name: consent_purposes_setting(workspace) };
+                batch.put(&key, &SettingRow::ConsentPurposes(purposes));
+                let change = FeedChange::All(AllChanged::ConsentPurposes);
+                self.feed.put(at.index, [(workspace, change)], batch)?;
                 RegistryOutcome::Done
             }
             RegistryCommand::SetTraitRules { workspace, rules } => {

@@ -178,9 +178,7 @@ impl<'c> Field<'c> {
             | Self::Group(leaf, _)
             | Self::Preference(leaf, _)
             | Self::Computed(leaf, _) => count(&moment.observe(leaf).values, Some(&leaf.test)) > 0,
-            Self::Consent(purpose) => {
-                customer.profile.consents().any(|held| held.subject == purpose)
-            }
+            Self::Consent(purpose) => customer.profile.consent(purpose).is_some(),
             Self::Channel(name) => customer.events.iter().any(|event| event.place.channel == name),
             Self::Emotion(label) => {
                 customer.events.iter().any(|event| event.emotion.as_deref() == Some(label))

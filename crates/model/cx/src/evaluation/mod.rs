@@ -196,7 +196,7 @@ impl Moment<'_> {
                 Observed { values: own.map(|one| text(&one.value)).collect(), since: None }
             }
             Source::Consent(purpose) => {
-                let held = profile.consents().find(|held| held.subject == purpose);
+                let held = profile.consent(purpose);
                 let entry = held.map(|held| held.entry).filter(|entry| self.knows(entry.time));
                 let is_granted = entry.is_some_and(|entry| {
                     let expires = entry.value.expires();

@@ -157,7 +157,7 @@ impl Moment<'_> {
             let term = Term::new(TermKind::Preference, &held.subject.topic);
             term.each_item(&held.entry.value.value, visit);
         }
-        for held in profile.consents().filter(|held| profile.has_granted(held.subject, self.at)) {
+        for held in profile.consents().filter(|held| held.entry.value.is_granted(self.at)) {
             visit(Term::new(TermKind::Consent, held.subject));
         }
         for identifier in customer.identifiers {

@@ -88,7 +88,7 @@ pub struct StatementKey<K> {
 
 /// The statement in force on a subject.
 #[derive(Debug)]
-pub struct InForce<'a, K, V> {
+pub struct InForce<'a, K: ?Sized, V> {
     /// The subject.
     pub subject: &'a K,
     /// The trusted statement, or that of a public key if there is no trusted one.

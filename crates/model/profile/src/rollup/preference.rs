@@ -89,7 +89,7 @@ pub struct Preference {
 
 impl Ranked for Preference {}
 
-/// A topic, scope or purpose in the form in which its spellings are equal: in lower case, with one
+/// A topic or scope in the form in which its spellings are equal: in lower case, with one
 /// `_` between its words.
 pub fn folded_name(name: &str) -> Cow<'_, str> {
     let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();

@@ -13,9 +13,9 @@ fn facts(profile: &Profile, time: Timestamp) -> Json {
         None => value,
     };
     let granted = |entry: &Entry<Consent>| json!(entry.value == Consent::Granted);
-    let consents = profile
-        .consents()
-        .map(|held| (held.subject.clone(), beside(granted(held.entry), held.claimed.map(granted))));
+    let consents = profile.consents().map(|held| {
+        (held.subject.to_owned(), beside(granted(held.entry), held.claimed.map(granted)))
+    });
     let preferences = profile.preferences(time).into_iter().map(|held| {
         let claimed = held.claimed.map(|claim| claim.value.value.to_json());
         (held.subject.topic.clone(), beside(held.entry.value.value.to_json(), claimed))

@@ -2,7 +2,7 @@
 
 use acquaint_profile::reading::{Role, plain_name};
 use acquaint_profile::rollup::{Consent, Sender};
-use acquaint_profile::{Channel, MessageId, Profile, Timestamp};
+use acquaint_profile::{Channel, MessageId, Profile, Timestamp, builtin_purpose};
 use serde::{Deserialize, Serialize};
 
 use super::vocabulary::{EMAIL, Media, PHONE, SMS, WHATSAPP};
@@ -49,7 +49,7 @@ impl OptOut {
 /// about none.
 fn media_of_purpose(purpose: &str, is_refusal: bool) -> Media {
     let (mut media, mut is_marketing) = (0, false);
-    for word in plain_name(purpose).split('_') {
+    for word in plain_name(builtin_purpose(purpose).unwrap_or(purpose)).split('_') {
         match word {
             "sms" | "text" | "texts" => media |= SMS,
             "whatsapp" => media |= WHATSAPP,

@@ -285,9 +285,10 @@ impl Evaluator<'_> {
         past.joined.iter().for_each(|entry| receipts.add(entry, self.history_ms));
         let others = receipts.live_annotations + past.joined.len() as u64;
         let customer = past.customer();
-        let granted = folded.profile.consents().filter(|held| {
-            is_complete(view, folded) && folded.profile.has_granted(held.subject, self.at)
-        });
+        let granted = folded
+            .profile
+            .consents()
+            .filter(|held| is_complete(view, folded) && held.entry.value.is_granted(self.at));
         let previous = before.ancestry.previous(view.canonical);
         let mut row = CustomerRow {
             revision: self.progress.revision,
@@ -295,7 +296,7 @@ impl Evaluator<'_> {
             is_truncated: customer.is_truncated(),
             previous: previous.or_else(|| Some(before.own?.previous.clone())).unwrap_or_default(),
             consents: granted
-                .map(|held| (held.subject.clone(), held.entry.value.expires()))
+                .map(|held| (held.subject.to_owned(), held.entry.value.expires()))
                 .collect(),
             interactions: folded.profile.rollup.seen.count + others,
             live: receipts.live,

@@ -9,7 +9,7 @@ use acquaint_error::Error;
 use acquaint_experience_rows::customers::{CustomerRow, Rows, WorkspaceProgress};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::rollup::Consent;
-use acquaint_profile::{ProfileId, Timestamp};
+use acquaint_profile::{ProfileId, Timestamp, purpose_key};
 use acquaint_query::ReadContext;
 use acquaint_storage::row::{
     Audience, CustomerTransitions, FirstStandingsRow, Standing, StandingsRow,
@@ -265,7 +265,7 @@ impl<'a> Differences<'a> {
         let folded = self.context.fold(&view)?;
         let ends = folded.profile.consents().filter_map(|held| {
             let refused = (held.entry.value == Consent::Refused).then_some(held.entry.time);
-            Some((held.subject.clone(), refused.or(held.entry.value.expires())?))
+            Some((purpose_key(held.subject), refused.or(held.entry.value.expires())?))
         });
         Ok(ends.collect())
     }

@@ -107,7 +107,9 @@ impl NamedCauses {
             // Derived data is the same for all purposes.
             FeedChange::All(AllChanged::Policy) => {}
             FeedChange::All(AllChanged::TooMany) => self.of_all.set(causes.union(), read),
-            FeedChange::All(AllChanged::Rules(_) | AllChanged::OrderSources) => {
+            FeedChange::All(
+                AllChanged::Rules(_) | AllChanged::OrderSources | AllChanged::ConsentPurposes,
+            ) => {
                 self.of_all.set(Causes::MAINTENANCE, read);
             }
         }

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_experience_rows::customers::CustomerRow;
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Timestamp, purpose_key};
 use acquaint_storage::row::{
     Audience, ExperienceRow, MembershipCause, SegmentRow, Silence, Standing, StandingsRow,
     Transition,
@@ -117,7 +117,10 @@ impl Comparison<'_> {
         let has_consent = row.has_consent(segment, self.at);
         if standing.audience == Audience::Unknown {
             // Its entry has fired if the consent lasted until then.
-            let end = segment.purpose.as_ref().and_then(|purpose| self.withdrawn.get(purpose));
+            let end = segment
+                .purpose
+                .as_ref()
+                .and_then(|purpose| self.withdrawn.get(&purpose_key(purpose)));
             let had_consent = has_consent || end.is_some_and(|end| Some(*end) >= standing.since);
             standing.audience = if had_consent { Audience::Entered } else { Audience::Outside };
         }

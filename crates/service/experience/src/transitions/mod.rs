@@ -15,7 +15,7 @@ use acquaint_api::experience::{
 };
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_SECONDS_MAX};
 use acquaint_error::Error;
-use acquaint_profile::ProfileId;
+use acquaint_profile::{ProfileId, purpose_key};
 use acquaint_query::{ReadContext, page_size};
 use acquaint_storage::row::{MembershipCause, Silence, Transition, TransitionsRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read};
@@ -148,7 +148,8 @@ impl Segments {
                 let is_owed = transition.fired
                     && !transition.is_member
                     && (transition.is_anonymous
-                        || segment.purpose.as_deref() == disclosure.consent());
+                        || segment.purpose.as_deref().map(purpose_key)
+                            == disclosure.consent().map(purpose_key));
                 let profile = ProfileId(customer.profile);
                 if !is_owed && !has_granted(context, profile, disclosure.consent())? {
                     continue;

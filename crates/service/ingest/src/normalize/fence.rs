@@ -9,7 +9,7 @@
 //! | is older than a mark whose identifier is only in its texts | loses the identifier |
 
 use acquaint_api::tracking::{Note, RejectReason, Rejection};
-use acquaint_profile::{Flags, Identifier, IdentifierId, Timestamp};
+use acquaint_profile::{Flags, Identifier, IdentifierId, MARKETING, Timestamp, purpose_key};
 use acquaint_query::erased::{in_texts, remove_from_texts};
 use acquaint_replica::{Erasures, WorkspaceErasures};
 use acquaint_storage::command::IngestMessage;
@@ -103,8 +103,13 @@ impl Normalizer<'_> {
         let ids = Vec::from_iter(marked.into_iter().map(|(_, id, _)| id));
         if !ids.is_empty() {
             erased_grants::withhold(one, |purpose| {
-                let purpose = self.workspace.secret.pseudonym(purpose);
-                ids.iter().any(|id| own.had_refused(*id, &purpose))
+                // Erasures of earlier releases have the pseudonym of the spelling itself.
+                let mut names = vec![purpose_key(purpose), purpose.to_owned()];
+                if self.workspace.consent_purposes.is_marketing(purpose) {
+                    names.push(MARKETING.to_owned());
+                }
+                let mut pseudonyms = names.iter().map(|name| self.workspace.secret.pseudonym(name));
+                pseudonyms.any(|name| ids.iter().any(|id| own.had_refused(*id, &name)))
             })?;
         }
         if own.before(None).next().is_some_and(|(latest, _)| time <= latest) {

@@ -31,6 +31,7 @@ fn workspace() -> Workspace {
         public_sources: Default::default(),
         order_sources: OrderSources::default(),
         story: Default::default(),
+        consent_purposes: Default::default(),
         opt_outs: Default::default(),
         trait_rules: Default::default(),
         experience: Arc::default(),

@@ -1,13 +1,11 @@
 //! The interactions of a statement, and their effect. This is a function of the profiles so far.
 
-use std::collections::BTreeSet;
-
 use acquaint_api::profiles::PreferenceBody;
 use acquaint_api::tracking::Note;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{
     CONSENTS_MAX, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
-    facts_not_taken, folded_name,
+    facts_not_taken,
 };
 use acquaint_profile::{Interaction, MessageId, Monoid, Profile, Timestamp, Value};
 use acquaint_query::Addressee;
@@ -96,37 +94,26 @@ impl Plan {
         key: &StatementKey<String>,
         addressee: &Addressee,
     ) -> Result<(), Error> {
-        let mut after = addressee.profile.clone();
-        let known = &addressee.profile.rollup.consents.entries;
-        // A refusal covers every spelling of its purpose, a grant only its own.
-        let spellings = known
-            .keys()
-            .map(|known| &known.subject)
-            .filter(|known| own.is_refusal() && folded_name(known) == folded_name(&key.subject));
-        let purposes: BTreeSet<&String> = spellings.chain([&key.subject]).collect();
-        for purpose in purposes {
-            let key = StatementKey { subject: purpose.clone(), public: key.public };
-            own.properties.insert("purpose".to_owned(), Value::String(purpose.clone()));
-            let others = known.get(&key).filter(|held| held.message_id != own.message_id);
-            if !self.is_retry {
-                own.time = after_all(own.time, others);
-            } else if others.is_some_and(|held| {
-                held.time >= own.time && held.value.is_granted(own.received) == own.is_refusal()
-            }) {
-                self.no_effect = Some(NoEffect::Superseded);
-            }
-            after.rollup.absorb(rollup_of(self.push(own.clone()))?);
-            let is_copied = own.is_refusal() && !key.public;
-            for place in
-                addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers)
-            {
-                self.push(Interaction { identifiers: place.clone(), ..own.clone() });
-            }
-            if key.public && known.contains_key(&StatementKey { public: false, ..key.clone() }) {
-                self.no_effect = Some(NoEffect::KeptApart);
-            } else if !after.rollup.consents.entries.contains_key(&key) {
-                self.no_effect = Some(NoEffect::Full);
-            }
+        let before = &addressee.profile;
+        let rival = before.rival_of(&key.subject, own.is_refusal(), key.public);
+        let rival = rival.filter(|held| held.message_id != own.message_id);
+        if !self.is_retry {
+            own.time = after_all(own.time, rival);
+        } else if rival.is_some_and(|held| {
+            held.time >= own.time && held.value.is_granted(own.received) == own.is_refusal()
+        }) {
+            self.no_effect = Some(NoEffect::Superseded);
+        }
+        let mut after = before.clone();
+        after.rollup.absorb(rollup_of(self.push(own.clone()))?);
+        let is_copied = own.is_refusal() && !key.public;
+        for place in addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers) {
+            self.push(Interaction { identifiers: place.clone(), ..own.clone() });
+        }
+        if key.public && before.rival_of(&key.subject, own.is_refusal(), false).is_some() {
+            self.no_effect = Some(NoEffect::KeptApart);
+        } else if !after.rollup.consents.entries.contains_key(key) {
+            self.no_effect = Some(NoEffect::Full);
         }
         Ok(())
     }

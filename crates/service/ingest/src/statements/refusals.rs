@@ -16,8 +16,11 @@ use std::collections::BTreeMap;
 use acquaint_access::Workspace;
 use acquaint_api::ProfileKey;
 use acquaint_error::Error;
-use acquaint_profile::rollup::{Consent, Entry, StatementKey};
-use acquaint_profile::{Flags, Identifiers, Interaction, Kind, MessageId, Trust, Value};
+use acquaint_profile::rollup::{Consent, Entry};
+use acquaint_profile::{
+    Flags, Identifiers, Interaction, Kind, MARKETING, MessageId, Trust, Value, purpose_key,
+    same_purpose,
+};
 use acquaint_query::{Addressee, Holders, ReadContext};
 use acquaint_replica::rollups::rollup_in;
 
@@ -110,9 +113,8 @@ impl Refusal {
             return Ok(false);
         }
         match context.addressee(&self.key()) {
-            Ok(customer) => {
-                let mut known = customer.profile.rollup.consents.entries.keys();
-                Ok(known.any(|key| !key.public && self.purposes.contains(&key.subject)))
+            Ok(Addressee { profile, .. }) => {
+                Ok(self.purposes.iter().any(|one| profile.rival_of(one, true, false).is_some()))
             }
             Err(Error::Shared { .. }) => Ok(context.address(&self.key())?.is_some()),
             Err(Error::Refused { .. }) => Ok(false),
@@ -167,7 +169,10 @@ impl Refusal {
         let mut addresses = vec![(anchor, self.purposes.clone())];
         // A contact with a mailbox and a number refuses texts to that number, whoever shares it.
         let mut of_phone = self.purposes.clone();
-        of_phone.retain(|one| PHONE_PURPOSES.iter().any(|part| one.to_lowercase().contains(part)));
+        of_phone.retain(|one| PHONE_PURPOSES.iter().any(|part| purpose_key(one).contains(part)));
+        if self.purposes.iter().any(|one| same_purpose(one, MARKETING)) {
+            of_phone.extend(PHONE_PURPOSES.map(|medium| format!("{medium}_{MARKETING}")));
+        }
         let further = self.draft.identifiers.iter().skip(1).filter(|_| !of_phone.is_empty());
         for phone in further.filter(|one| one.namespace.as_str() == "phone") {
             let place = context.place_in_graph(phone);
@@ -203,8 +208,7 @@ impl Refusal {
     fn copy_to(&self, customer: &Addressee, purposes: &[String], copies: &mut Vec<Interaction>) {
         for purpose in purposes {
             let public = self.draft.trust == Trust::Public;
-            let key = StatementKey { subject: purpose.clone(), public };
-            let held = customer.profile.rollup.consents.entries.get(&key);
+            let held = customer.profile.rival_of(purpose, true, public);
             if let Some(mut later) = self.after_grant(purpose, held) {
                 let places = customer.lasting.iter().filter(|one| **one != customer.identifiers);
                 later.identifiers = customer.identifiers.clone();

@@ -176,7 +176,8 @@ impl Person {
     ) -> Result<(), Error> {
         let consents = context.fold(profile)?.profile.rollup.consents;
         let refused = consents.entries.iter().filter(|(_, one)| !one.value.is_granted(self.time));
-        let purposes = refused.map(|(key, _)| context.workspace.secret.pseudonym(&key.subject));
+        let keys = refused.map(|(key, _)| acquaint_profile::purpose_key(&key.subject));
+        let purposes = keys.map(|key| context.workspace.secret.pseudonym(&key));
         self.plan.survey.get_or_insert_default().refusals.extend(purposes);
         Ok(())
     }

@@ -98,6 +98,7 @@ fn default_workspace() -> WorkspaceConfig {
         default_preferences: BTreeMap::new(),
         orders: OrdersConfig::default(),
         aliases: Default::default(),
+        consent_purposes: Default::default(),
         opt_outs: Default::default(),
         trait_rules: Default::default(),
         annotation: None,

@@ -1,4 +1,4 @@
-//! Brings the rules for stories, opt-outs and traits from the configuration to the registry, and
+//! Brings the rules for stories, consents and traits from the configuration to the registry, and
 //! from there to the anchors groups. Both wait until every node knows their commands.
 
 use std::sync::{Arc, Weak};
@@ -62,7 +62,10 @@ pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
         let Some(known) = node.local.workspaces().by_name(&configured.name) else { continue };
         let (workspace, rules) = (known.id, configured.story_rules());
         let opt_outs = configured.opt_outs.rules();
+        let purposes = configured.all_consent_purposes();
         let commands = [
+            (*known.consent_purposes != purposes)
+                .then_some(RegistryCommand::SetConsentPurposes { workspace, purposes }),
             (known.story != rules).then_some(RegistryCommand::SetStoryRules { workspace, rules }),
             (known.opt_outs != opt_outs)
                 .then_some(RegistryCommand::SetOptOuts { workspace, opt_outs }),

@@ -12,7 +12,7 @@ use acquaint_experience_rows::accounts::{AccountRows, MemberRow, Table, member_o
 use acquaint_experience_rows::decode;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Shelf;
-use acquaint_profile::{Timestamp, Value};
+use acquaint_profile::{Timestamp, Value, same_purpose};
 use acquaint_story::{Matter, Story};
 
 use super::masks::identifying_words;
@@ -47,7 +47,8 @@ impl Members<'_> {
             context.view.spend(0)?;
             read += 1;
             let row: MemberRow = decode(value)?;
-            let is_hidden = consent.is_some_and(|one| row.consents.iter().all(|own| own != one));
+            let is_hidden =
+                consent.is_some_and(|one| row.consents.iter().all(|own| !same_purpose(own, one)));
             let goes_on = read <= self.rows_max && (is_hidden || visit(member_of(key)?, row)?);
             if goes_on {
                 key.clone_into(&mut passed);

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::Rollup;
 use acquaint_profile::rollup::{Consent, Parts};
+use acquaint_profile::{Monoid, Profile, Rollup};
 
 use crate::ReadContext;
 
@@ -21,8 +21,10 @@ impl ReadContext<'_> {
         sum: &mut Rollup,
     ) -> Result<(), Error> {
         let mut stated = sum.consents.entries.iter().filter(|(key, _)| !key.public);
+        let purposes = &self.workspace.consent_purposes;
+        let is_refused = |purpose: &str| refused.iter().any(|one| purposes.covers(one, purpose));
         // Most profiles end here: no part of theirs has lifted the refusal of another.
-        if !stated.any(|(key, one)| one.value != Consent::Refused && refused.contains(&key.subject))
+        if !stated.any(|(key, one)| one.value != Consent::Refused && is_refused(&key.subject))
             || view.members.iter().all(|member| self.is_device(member.rank))
         {
             return Ok(());
@@ -37,13 +39,14 @@ impl ReadContext<'_> {
         if proved == *view {
             return Ok(());
         }
-        for (key, entry) in self.add_up(&proved, Parts::default())?.rollup.consents.entries {
-            let is_refusal = !key.public && entry.value == Consent::Refused;
-            let held = sum.consents.entries.get_mut(&key);
-            if let Some(held) = held.filter(|held| is_refusal && held.value != Consent::Refused) {
-                *held = entry;
-            }
-        }
+        let rollup = self.add_up(&proved, Parts::default())?.rollup;
+        let proved = Profile { rollup, purposes: purposes.clone() };
+        sum.consents.entries.retain(|key, entry| {
+            let held = proved.consent(&key.subject);
+            let is_refused = held.is_some_and(|held| held.entry.value == Consent::Refused);
+            key.public || entry.value == Consent::Refused || !is_refused
+        });
+        sum.consents.absorb(proved.rollup.consents);
         Ok(())
     }
 }

@@ -185,6 +185,7 @@ impl Addressee {
         let identifiers = self.lasting.first().unwrap_or(&self.identifiers).clone();
         let mut other = Self::alone(identifiers.clone());
         other.profile.rollup.consents = self.profile.rollup.consents;
+        other.profile.purposes = self.profile.purposes;
         other.lasting = if self.lasting.is_empty() { vec![identifiers] } else { self.lasting };
         other
     }

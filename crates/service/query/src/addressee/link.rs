@@ -17,8 +17,8 @@ use acquaint_error::Error;
 use acquaint_identity::{
     KeyId, Lookup, Member, ProfileView, Reader, RowKey, RowValue, Scope, Trust, VertexRow,
 };
-use acquaint_profile::Rollup;
 use acquaint_profile::rollup::Consent;
+use acquaint_profile::{Rollup, purpose_key};
 
 use super::linked::{Linked, VoidGrants};
 use crate::{ReadContext, is_complete};
@@ -63,7 +63,7 @@ impl ReadContext<'_> {
         let whole = self.fold_consents(&view)?;
         let refused = whole.profile.consents().filter(|one| one.entry.value == Consent::Refused);
         let void = match is_complete(&view, &whole) {
-            true => VoidGrants::Of(refused.map(|one| one.subject.clone()).collect()),
+            true => VoidGrants::Of(refused.map(|one| purpose_key(one.subject)).collect()),
             false => VoidGrants::All,
         };
         self.alone(vertex, view, void)
@@ -94,7 +94,7 @@ impl ReadContext<'_> {
         let Some(void) = all.get(&view.root).filter(|_| self.is_own_only(view)) else { return };
         sum.consents.entries.retain(|key, entry| match void {
             _ if entry.value == Consent::Refused => true,
-            VoidGrants::Of(purposes) => !purposes.contains(&key.subject),
+            VoidGrants::Of(purposes) => !purposes.contains(&purpose_key(&key.subject)),
             VoidGrants::All => false,
         });
     }

@@ -134,6 +134,7 @@ impl ReadContext<'_> {
         addressee.profile.rollup.traits = whole.traits;
         addressee.profile.rollup.preferences = whole.preferences;
         addressee.profile.rollup.consents = whole.consents;
+        addressee.profile.purposes = Arc::clone(&self.workspace.consent_purposes);
         Ok(addressee)
     }
 

@@ -250,10 +250,9 @@ impl Named {
             }
             rows.scan(&rows.key(Table::Members, &account), &[], |key, value| {
                 let granted = consent.map(|_| decode::<MemberRow>(value)).transpose()?;
-                if granted
-                    .zip(consent)
-                    .is_none_or(|(row, one)| row.consents.iter().any(|own| own == one))
-                {
+                if granted.zip(consent).is_none_or(|(row, one)| {
+                    row.consents.iter().any(|own| acquaint_profile::same_purpose(own, one))
+                }) {
                     self.add(member_of(key)?, sections);
                 }
                 members += 1;

@@ -422,7 +422,7 @@ fn everything(reason: AllChanged) -> ChangeBody {
         AllChanged::OrderSources => Some(ChangeCause::OrderSources),
         AllChanged::TooMany => Some(ChangeCause::TooMany),
         // Released clients cannot parse a page with a cause that they do not know.
-        AllChanged::Policy => None,
+        AllChanged::Policy | AllChanged::ConsentPurposes => None,
     };
     ChangeBody { kind: ChangeKind::Everything, ..ChangeBody::new(Vec::new(), Vec::new(), cause) }
 }

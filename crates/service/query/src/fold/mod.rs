@@ -74,7 +74,8 @@ impl Folded {
 impl From<Fold<'_>> for Folded {
     fn from(sum: Fold<'_>) -> Self {
         let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
-        let profile = Profile { rollup: sum.rollup };
+        let profile =
+            Profile { rollup: sum.rollup, purposes: Arc::clone(&sum.workspace.consent_purposes) };
         Self {
             truncated,
             has_texts,

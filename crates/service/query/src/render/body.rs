@@ -161,13 +161,13 @@ fn preference(
 }
 
 fn consent(
-    InForce { subject, entry, claimed }: &InForce<'_, String, Consent>,
+    InForce { subject, entry, claimed }: &InForce<'_, str, Consent>,
     at: Timestamp,
 ) -> ConsentBody {
     let granted = entry.value.is_granted(at);
     let opposite = claimed.filter(|claim| claim.value.is_granted(at) != granted);
     ConsentBody {
-        purpose: (*subject).clone(),
+        purpose: (*subject).to_owned(),
         granted,
         expires_at: text(entry.value.expires()),
         source: entry.source.to_string(),

@@ -65,7 +65,7 @@ impl Serialize for Preference<'_> {
 
 /// The consent in force for a purpose.
 pub(super) struct ConsentOn<'a> {
-    pub(super) held: InForce<'a, String, Consent>,
+    pub(super) held: InForce<'a, str, Consent>,
     /// The time of the read.
     pub(super) at: Timestamp,
 }

@@ -106,7 +106,7 @@ impl ConsentChanges {
             self.is_cut = true;
             return Ok(());
         }
-        let mut after = acquaint_profile::fold([]);
+        let mut after = Profile { purposes: before.purposes.clone(), ..acquaint_profile::fold([]) };
         for_each_interaction(context, &context.extent(view)?, |one| {
             let mut flags = one.flags;
             flags |= if one.source == source.0 { Flags::REVOKED } else { Flags::NONE };
@@ -164,5 +164,8 @@ impl ConsentChanges {
 
 fn decisions(profile: &Profile) -> Decisions {
     let at = now();
-    profile.consents().map(|held| (held.subject.clone(), held.entry.value.is_granted(at))).collect()
+    profile
+        .consents()
+        .map(|held| (held.subject.to_owned(), held.entry.value.is_granted(at)))
+        .collect()
 }

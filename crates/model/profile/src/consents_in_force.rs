@@ -1,0 +1,123 @@
+//! The consents of a profile that are in force. Every decision whether a purpose is granted is
+//! made here.
+//!
+//! - The statements on all spellings of a purpose rank as those on one.
+//! - An opt-out of `marketing` that is in force is also a statement on each marketing purpose, with
+//!   its own time and trust. A grant of `marketing` is a statement on no other purpose.
+
+use crate::consent_purposes::{MARKETING, builtin_purpose, same_purpose};
+use crate::rollup::{Consent, Entry, InForce, Ranked, folded_name};
+use crate::{Profile, Timestamp};
+
+/// The statements on one purpose that rank highest among those of their trust.
+#[derive(Clone, Copy, Default)]
+struct Rivals<'a> {
+    trusted: Option<&'a Entry<Consent>>,
+    public: Option<&'a Entry<Consent>>,
+}
+
+impl<'a> Rivals<'a> {
+    fn add(&mut self, entry: &'a Entry<Consent>, is_public: bool) {
+        let held = if is_public { &mut self.public } else { &mut self.trusted };
+        if held.is_none_or(|held| entry.outranks(held)) {
+            *held = Some(entry);
+        }
+    }
+
+    /// Adds the opt-outs among the statements on another purpose.
+    fn add_opt_outs(&mut self, other: Self) {
+        for (entry, is_public) in [(other.trusted, false), (other.public, true)] {
+            if let Some(opt_out) = entry.filter(|entry| entry.value == Consent::Refused) {
+                self.add(opt_out, is_public);
+            }
+        }
+    }
+
+    fn in_force(self, subject: &'a str) -> Option<InForce<'a, str, Consent>> {
+        let entry = self.trusted.or(self.public)?;
+        let claimed = self.public.filter(|claim| claim.value != entry.value);
+        Some(InForce { subject, entry, claimed })
+    }
+}
+
+impl Profile {
+    /// The consent in force for each purpose that has a statement of its own, in the order of their
+    /// names. Each has a contradicting statement of a public key.
+    pub fn consents(&self) -> impl Iterator<Item = InForce<'_, str, Consent>> {
+        let marketing = self.marketing_opt_outs();
+        let purposes = self.stated_purposes().into_iter();
+        purposes.filter_map(move |purpose| self.decide(purpose, marketing))
+    }
+
+    /// The consent in force for a purpose in any spelling. For a marketing purpose without a
+    /// statement of its own, this can be the opt-out of `marketing`.
+    pub fn consent<'a>(&'a self, purpose: &'a str) -> Option<InForce<'a, str, Consent>> {
+        self.decide(purpose, self.marketing_opt_outs())
+    }
+
+    /// Whether the consent in force for a purpose is granted at a time.
+    pub fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
+        self.consent(purpose).is_some_and(|held| held.entry.value.is_granted(at))
+    }
+
+    /// The statement of a trust that a new one on a purpose must outrank to be in force.
+    pub fn rival_of(
+        &self,
+        purpose: &str,
+        is_opt_out: bool,
+        is_public: bool,
+    ) -> Option<&Entry<Consent>> {
+        let is_rival = |other: &str, value: Consent| match (is_opt_out, value) {
+            (false, Consent::Refused) => self.purposes.covers(other, purpose),
+            (true, Consent::Refused) | (false, _) => same_purpose(other, purpose),
+            (true, _) => self.purposes.covers(purpose, other),
+        };
+        let entries = self.rollup.consents.entries.iter();
+        let rivals = entries
+            .filter(|(key, entry)| key.public == is_public && is_rival(&key.subject, entry.value));
+        rivals.map(|(_, entry)| entry).max_by(|one, other| Consent::rank(one, other))
+    }
+
+    fn decide<'a>(
+        &'a self,
+        purpose: &'a str,
+        marketing: Option<Rivals<'a>>,
+    ) -> Option<InForce<'a, str, Consent>> {
+        let mut rivals = self.rivals(purpose);
+        if let Some(marketing) = marketing.filter(|_| self.purposes.is_marketing(purpose)) {
+            rivals.add_opt_outs(marketing);
+        }
+        rivals.in_force(purpose)
+    }
+
+    fn rivals(&self, purpose: &str) -> Rivals<'_> {
+        let mut rivals = Rivals::default();
+        for (key, entry) in &self.rollup.consents.entries {
+            if same_purpose(&key.subject, purpose) {
+                rivals.add(entry, key.public);
+            }
+        }
+        rivals
+    }
+
+    /// The statements on `marketing`, if the customer refuses it.
+    fn marketing_opt_outs(&self) -> Option<Rivals<'_>> {
+        let rivals = self.rivals(MARKETING);
+        (rivals.in_force(MARKETING)?.entry.value == Consent::Refused).then_some(rivals)
+    }
+
+    /// One name for each purpose, in order: the standard name of a built-in purpose, and otherwise
+    /// the plainest of the stated spellings. A public key does not rename what a server has stated.
+    fn stated_purposes(&self) -> Vec<&str> {
+        let mut keys = Vec::from_iter(self.rollup.consents.entries.keys());
+        keys.sort_by_key(|key| (key.public, folded_name(&key.subject) != key.subject));
+        let mut names: Vec<&str> = Vec::with_capacity(keys.len());
+        for key in keys {
+            if !names.iter().any(|name| same_purpose(name, &key.subject)) {
+                names.push(builtin_purpose(&key.subject).unwrap_or(&key.subject));
+            }
+        }
+        names.sort_unstable();
+        names
+    }
+}
