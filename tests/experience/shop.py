@@ -16,6 +16,7 @@ disk_free_bytes_min = 67108864
 
 [[workspace]]
 name = "shop"
+consent_purposes.marketing = ["email"]
 write_key = [
     {{ name = "web", key = "key-of-web", trust = "public" }},
     {{ name = "backend", key = "key-of-backend", trust = "server" }},

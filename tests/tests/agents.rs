@@ -101,7 +101,7 @@ async fn call_every_tool(clients: [AgentClient; 2]) {
                 "record_interaction",
                 with(json!({"event": "Call Ended", "channel": "phone", "text": "All is well"})),
             ),
-            ("record_opt_out", with(json!({"purpose": "calls"}))),
+            ("record_opt_out", with(json!({"purpose": "phone_marketing"}))),
             ("explain_identity", json!({"a": "user_id:ada", "b": "email:ada@example.com"})),
             ("customer_context", json!({"customer": "email:unknown@example.com"})),
         ];

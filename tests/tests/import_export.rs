@@ -171,15 +171,42 @@ async fn an_undated_list_subscribes_nobody_again() {
         let (_, profile) = server.get(&format!("/v1/profiles/{key}")).await;
         (profile["consents"][0]["granted"] == true, summary.contains("lifts no refusal"))
     };
-    let list = |word: &str| format!("traits.email,consent.news\nines@example.com,{word}\n");
+    let list = |word: &str| format!("traits.email,consent.newsletter\nines@example.com,{word}\n");
     assert_eq!(granted_after("stop.csv", &list("no")).await, (false, false));
     assert_eq!(granted_after("fair.csv", &list("yes")).await, (false, true));
     let mut event = json!({"type": "track", "messageId": "own", "event": "Consent Updated",
         "anonymousId": "form", "context": {"traits": {"email": "ines@example.com"}},
-        "properties": {"purpose": "news", "granted": true}});
+        "properties": {"purpose": "newsletter", "granted": true}});
     assert_eq!(granted_after("events.ndjson", &event.to_string()).await, (false, true));
     event["messageId"] = "live".into();
     send(&server, WRITE_KEY_SERVER, &[event]).await;
     assert!(granted_after("fair.csv", &list("yes")).await.0);
     assert_eq!(granted_after("later.csv", &list("no")).await, (false, false));
+}
+
+#[tokio::test]
+async fn an_import_asks_about_a_purpose_that_the_workspace_does_not_know() {
+    let (server, directory) = (start().await, tempfile::tempdir().unwrap());
+    let path = directory.path().join("list.csv");
+    std::fs::write(&path, "Email,Désabonné\nines@example.com,yes\nomar@example.com,no\n").unwrap();
+    let import =
+        |flags: &[&str]| run(&server, &[&["import", path.to_str().unwrap()][..], flags].concat());
+    let typed = ["--map", "Email=traits.email", "--map", "Désabonné=optout.email_marketng"];
+    for flags in [&["--auto"][..], &typed] {
+        let output = import(flags);
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(2), "{text}");
+        for part in ["unknown consent purpose", "sms_marketing", "--new-purpose"] {
+            assert!(text.contains(part), "{text}");
+        }
+    }
+    assert_eq!(server.get("/v1/profiles/email:ines@example.com").await.0, 404);
+
+    for answer in [["--map", "Désabonné=optout.newsletter"], ["--new-purpose", "desabonne"]] {
+        let output = import(&[&["--auto"][..], &answer[..]].concat());
+        assert!(output.status.success(), "{output:?}");
+    }
+    let (_, ines) = server.get("/v1/profiles/email:ines@example.com?consistency=strong").await;
+    let purposes = ines["consents"].as_array().unwrap().iter().map(|one| &one["purpose"]);
+    assert_eq!(Vec::from_iter(purposes), ["desabonne", "newsletter"]);
 }

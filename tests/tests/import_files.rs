@@ -43,6 +43,12 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
             assert!(String::from_utf8_lossy(&stopped.stderr).contains("--timezone"), "{file}");
             flags.extend(["--timezone", "UTC"]);
         }
+        // HubSpot has a column for each type of subscription.
+        if file.ends_with("/hubspot.csv") {
+            let stopped = server.command().args(["import", &file, "--auto"]).output().unwrap();
+            assert_eq!(stopped.status.code(), Some(2), "{file}");
+            flags.extend(["--new-purpose", "email_one_one"]);
+        }
         let first = import(&server, &file, &flags);
         let printed = first["arguments"].as_array().unwrap();
         let printed: Vec<&str> = printed.iter().map(|flag| flag.as_str().unwrap()).collect();

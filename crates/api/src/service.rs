@@ -32,11 +32,11 @@ use crate::imports::{
 use crate::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use crate::privacy::{PolicyBody, PolicyRequest};
 use crate::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
-    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
-    TraitHistoryQuery,
+    ConsentPurposesBody, ConsentPurposesQuery, DoctorBody, EpochBody, ExplanationBody, FactBody,
+    FactRequest, FactStatement, FactsBody, GraphBody, HealthBody, IdentifiersBody, LookupBody,
+    LookupRequest, ProfileBody, ProfileQuery, RebuildBody, RebuildRequest, RecallQuery, RulesBody,
+    RulesRequest, RulesTextBody, StatedBody, StatementRequest, SubjectQuery, TimelinePage,
+    TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
 };
 use crate::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use crate::review::{
@@ -300,6 +300,10 @@ pub trait Service: Send + Sync {
         /// nothing.
         fn state(&self, key: &str, statement: &StatementRequest) -> StatedBody
             else "store a statement";
+
+        /// Returns the consent purposes of the workspace. It fails if the one to check is unknown.
+        fn consent_purposes(&self, query: &ConsentPurposesQuery) -> ConsentPurposesBody
+            else "list the consent purposes";
 
         /// Returns the interactions that fit a question best, or a page with the changes of traits.
         fn recall(&self, key: &str, query: &RecallQuery) -> TimelinePage else "search a timeline";

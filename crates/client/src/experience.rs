@@ -110,7 +110,7 @@ impl Client {
         self.read(call.query(&parameters(at)).json(request)).await
     }
 
-    /// Returns a page of the members of a segment.
+    /// Returns a page of the members of a segment: by default those with the consent of its trigger.
     pub async fn members(
         &self,
         name: &str,
@@ -121,14 +121,16 @@ impl Client {
         self.read(call.query(query).query(&parameters(at))).await
     }
 
-    /// Streams all members of a segment as CSV.
+    /// Streams the members of a segment as CSV: those with the consent of its trigger, or `all`.
     pub async fn members_csv(
         &self,
         name: &str,
+        all: bool,
         at: &ReadOptions,
     ) -> Result<reqwest::Response, ClientError> {
         let call = self.authorized(Method::GET, &["v1", "segments", name, "members"]);
-        self.call(call.query(&[("format", "csv")]).query(&parameters(at))).await
+        let query = MembersQuery { all, ..MembersQuery::default() };
+        self.call(call.query(&[("format", "csv")]).query(&query).query(&parameters(at))).await
     }
 
     /// Returns the names and values that a condition can compare, counted in a sample.

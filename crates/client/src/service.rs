@@ -27,11 +27,11 @@ use acquaint_api::imports::{
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
-    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
-    TraitHistoryQuery,
+    ConsentPurposesBody, ConsentPurposesQuery, DoctorBody, EpochBody, ExplanationBody, FactBody,
+    FactRequest, FactStatement, FactsBody, GraphBody, HealthBody, IdentifiersBody, LookupBody,
+    LookupRequest, ProfileBody, ProfileQuery, RebuildBody, RebuildRequest, RecallQuery, RulesBody,
+    RulesRequest, RulesTextBody, StatedBody, StatementRequest, SubjectQuery, TimelinePage,
+    TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use acquaint_api::review::{
@@ -102,6 +102,7 @@ macro_rules! service {
 
 service! {
     fn state(key: &str, statement: &StatementRequest) -> StatedBody;
+    fn consent_purposes(query: &ConsentPurposesQuery) -> ConsentPurposesBody;
     fn sources() -> SourcesBody;
     fn profile(key: &str, query: &ProfileQuery) -> ProfileBody;
     fn profile_with_claimants(key: &str, query: &ProfileQuery) -> acquaint_api::profiles::ClaimedProfileBody;

@@ -10,7 +10,7 @@ use super::undo::{consents, import_text, profile, token, undo};
 use super::*;
 use crate::backup::{Target, fails, next_point};
 
-const HEADER: &str = "userId,traits.email,traits.plan,traits.firstName,consent.mail\n";
+const HEADER: &str = "userId,traits.email,traits.plan,traits.firstName,consent.ads\n";
 const OTHERS: &str = "bob,bob@shop.example,basic,Bob,\ncleo,cleo@shop.example,basic,Cleo,\n";
 
 /// Imports rows as the next run of the snapshot `members`.
@@ -75,7 +75,7 @@ async fn a_missing_row_loses_only_the_traits_that_the_snapshot_has_set() {
     );
     let ada = json!({"firstName": "Ada", "city": "Bern", "email": "ada@shop.example"});
     assert_eq!(traits(&server, "ada").await, ada);
-    assert_eq!(consents(&server, "user_id:ada").await, json!({"mail": false}));
+    assert_eq!(consents(&server, "user_id:ada").await, json!({"ads": false}));
     assert_eq!(traits(&server, "bob").await, json!({"plan": "staff", "email": "bob@shop.example"}));
     assert_eq!(traits(&server, "cleo").await.get("plan"), None);
     undo(&server, &run, "");
@@ -119,9 +119,9 @@ async fn a_grant_lifts_no_refusal_and_a_new_refusal_is_never_lost() {
     ] {
         night(&server, &with_ada("gold", cell), "");
         if is_granted_after {
-            call(&server, "PUT /v1/profiles/user_id:ada/consents/mail", grant.clone()).await;
+            call(&server, "PUT /v1/profiles/user_id:ada/consents/ads", grant.clone()).await;
         }
-        assert_eq!(consents(&server, "user_id:ada").await, json!({"mail": expected}), "{cell}");
+        assert_eq!(consents(&server, "user_id:ada").await, json!({"ads": expected}), "{cell}");
     }
 }
 
@@ -250,12 +250,12 @@ async fn kept_columns_all_stay_and_hide_no_later_refusal() {
         let list = format!("userId,{header}\n{rows}");
         import_text(&server, "list.csv", &list, "--snapshot z --missing keep")
     };
-    run("traits.city,traits.tier,consent.mail", &|row| {
+    run("traits.city,traits.tier,consent.ads", &|row| {
         if row == 0 { ",gold,no" } else { "Ulm,gold,no" }
     });
-    run("consent.mail", &|_| "");
+    run("consent.ads", &|_| "");
     assert_eq!(traits(&server, "u0").await, json!({"tier": "gold"}));
-    call(&server, "PUT /v1/profiles/user_id:u1/consents/mail", json!({"granted": true})).await;
-    run("consent.mail", &|_| "no");
-    assert_eq!(consents(&server, "user_id:u1").await, json!({"mail": false}));
+    call(&server, "PUT /v1/profiles/user_id:u1/consents/ads", json!({"granted": true})).await;
+    run("consent.ads", &|_| "no");
+    assert_eq!(consents(&server, "user_id:u1").await, json!({"ads": false}));
 }

@@ -54,6 +54,10 @@ pub struct OptOutEntryBody {
     pub channel: String,
     /// The words that read like an opt-out.
     pub text: String,
+    /// The purposes to refuse if it is one: those of each medium that the words name, or else of
+    /// their channel, or else `marketing`.
+    #[serde(default)]
+    pub purposes: Vec<String>,
     /// Whether only a public key has reported it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub claimed: bool,
@@ -62,6 +66,6 @@ pub struct OptOutEntryBody {
 impl OptOutEntryBody {
     /// The entry of a customer with one message, which a server has reported.
     pub fn new(customer: SegmentMemberBody, since: String, channel: String, text: String) -> Self {
-        Self { customer, tasks: 1, since, channel, text, claimed: false }
+        Self { customer, tasks: 1, since, channel, text, purposes: Vec::new(), claimed: false }
     }
 }

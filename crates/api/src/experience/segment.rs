@@ -31,7 +31,7 @@ pub struct SegmentRequest {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TriggerBody {
-    /// The consent that a customer must have granted.
+    /// The consent that a customer must have granted, also to be in a list of the members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
     /// The shortest time between two entries of a customer that fire, such as `7d`.
@@ -143,6 +143,9 @@ pub struct MembersQuery {
     pub limit: Option<usize>,
     /// The `next` token of the previous page.
     pub page: Option<String>,
+    /// Whether to list the members without the consent of the segment's trigger too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub all: bool,
 }
 
 /// A page of the customers of a segment or of a measure.

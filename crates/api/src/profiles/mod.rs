@@ -38,7 +38,8 @@ pub use health::{DiskBody, GroupBody, HealthBody};
 pub use interaction::{AnnotationBody, InteractionBody, TimelinePage};
 pub use lookup::{LookupAnswer, LookupBody, LookupRequest};
 pub use preferences::{
-    ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
+    ConsentPurposesBody, ConsentPurposesQuery, ConsentRequest, PreferenceRequest, PreferencesBody,
+    StatedBody, StatementRequest,
 };
 pub use profile::{
     ClaimedConsent, ClaimedPreference, ConsentBody, IdentifierBody, IdentifiersBody,

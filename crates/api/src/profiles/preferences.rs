@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 
 use super::{ConsentBody, PreferenceBody, WithheldBody};
 use crate::Position;
@@ -79,6 +79,23 @@ pub struct ConsentRequest {
     /// The time at which a grant ends, RFC 3339. A refusal does not end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<String>,
+}
+
+/// The question for the consent purposes of a workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub struct ConsentPurposesQuery {
+    /// A purpose that somebody has typed. It is an error unless the response lists it in some
+    /// spelling, or a customer has granted it.
+    pub check: Option<String>,
+}
+
+/// The consent purposes of a workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ConsentPurposesBody {
+    /// The built-in purposes, and then those of the configuration and of the privacy policy.
+    pub purposes: Vec<String>,
 }
 
 /// A statement about a customer: a note, a preference or a consent. It is never an order.

@@ -10,7 +10,7 @@ use acquaint_profile::reading::OptOuts;
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{
     ConsentPurposes, Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules,
-    ProfileId, Region, WorkspaceId, WorkspaceSecret,
+    ProfileId, Region, WorkspaceId, WorkspaceSecret, purpose_key,
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{
@@ -140,6 +140,14 @@ impl Workspace {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         self.settings_hash = hasher.hash_one((self.settings_hash, &purposes));
         self.consent_purposes = Arc::new(purposes);
+    }
+
+    /// The built-in consent purposes, and those of its configuration and its privacy policy. Each
+    /// has one spelling.
+    pub fn known_consent_purposes(&self) -> Vec<&str> {
+        let mut keys = BTreeSet::new();
+        let all = self.consent_purposes.names().chain(self.privacy.consents());
+        all.filter(|name| keys.insert(purpose_key(name))).collect()
     }
 
     /// Sets the state of its things, which cached responses depend on.

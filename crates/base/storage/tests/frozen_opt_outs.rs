@@ -24,3 +24,13 @@ fn opt_outs_are_frozen() {
     let command = AnchorsCommand::ReadOptOuts { workspace, opt_outs };
     check_file("AnchorsCommand.v1.opt-outs.txt", &[("read", command)]);
 }
+
+#[test]
+fn consent_purposes_are_frozen() {
+    let (marketing, other) = (["club".to_owned()].into(), ["credit_check".to_owned()].into());
+    let purposes = acquaint_profile::ConsentPurposes { marketing, other };
+    let setting = SettingRow::ConsentPurposes(purposes.clone());
+    check_file("SettingRow.v1.consent-purposes.txt", &[("declared", setting)]);
+    let command = RegistryCommand::SetConsentPurposes { workspace: WORKSPACE, purposes };
+    check_file("RegistryCommand.v1.consent-purposes.txt", &[("set", command)]);
+}

@@ -50,7 +50,7 @@ class ExperienceCalls:
         return cast(models.SegmentBody, self._get(query, "segments", name))
 
     def members(self, name: str, **query: Parameter) -> models.MembersBody:
-        """A page of the members. It takes `limit` and `page`."""
+        """A page of the members with the segment's consent. It takes `all`, `limit` and `page`."""
         return cast(models.MembersBody, self._get(query, "segments", name, "members"))
 
     def persona(self, name: str, **query: Parameter) -> models.PersonaBody:
@@ -103,7 +103,7 @@ class ExperienceCalls:
         return cast(models.OptOutsBody, self._get(query, "queues", "opt-outs"))
 
     def members_csv(self, name: str, **query: Parameter) -> str:
-        """All members as CSV."""
+        """The members with the segment's consent as CSV. `all=True` adds the others."""
         return cast(str, self._get({**query, "format": "csv"}, "segments", name, "members"))
 
     def preview_segment(self, when: dict[str, Any], **query: Parameter) -> models.MembersBody:

@@ -17,10 +17,10 @@ use acquaint_api::cluster::{
 use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
-    HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, SubjectQuery,
-    TimelinePage, TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
+    ConsentPurposesBody, ConsentPurposesQuery, DoctorBody, EpochBody, ExplanationBody, FactBody,
+    FactRequest, FactsBody, GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest,
+    ProfileBody, ProfileQuery, RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest,
+    RulesTextBody, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
@@ -40,6 +40,14 @@ impl Client {
     ) -> Result<Report, ClientError> {
         let request = self.batch(messages);
         self.read(request).await
+    }
+
+    /// Returns the consent purposes of the workspace. It fails if the one to check is unknown.
+    pub async fn consent_purposes(
+        &self,
+        query: &ConsentPurposesQuery,
+    ) -> Result<ConsentPurposesBody, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "consent-purposes"]).query(query)).await
     }
 
     /// Returns the sources with their messages by verdict, reason and note.

@@ -34,6 +34,7 @@ import type {
   ForecastOptions,
   MeasureCustomersOptions,
   MeasureOptions,
+  MembersOptions,
   PageOptions,
   PopulationOptions,
   ReadOptions,
@@ -90,8 +91,8 @@ export class ExperienceCalls {
     return this.#request("GET", pathOf("segments", name), { query });
   }
 
-  /** A page of the members. It takes `limit` and `page`. */
-  members(name: string, query: PageOptions = {}): Promise<MembersBody> {
+  /** A page of the members with the consent of the segment, or of `all`. */
+  members(name: string, query: MembersOptions & PageOptions = {}): Promise<MembersBody> {
     return this.#request("GET", pathOf("segments", name, "members"), { query });
   }
 
@@ -160,8 +161,8 @@ export class ExperienceCalls {
     return this.#request("GET", pathOf("queues", "opt-outs"), { query: { ...options } });
   }
 
-  /** All members as CSV. */
-  membersCsv(name: string, options: ReadOptions = {}): Promise<string> {
+  /** The whole list as CSV. */
+  membersCsv(name: string, options: MembersOptions = {}): Promise<string> {
     const query = { ...options, format: "csv" };
     return this.#request("GET", pathOf("segments", name, "members"), { query });
   }

@@ -227,6 +227,11 @@ export interface PageOptions extends ReadOptions {
   page?: string;
 }
 
+export interface MembersOptions extends ReadOptions {
+  /** Whether to list the members without the consent of the segment's trigger too. */
+  all?: boolean;
+}
+
 export interface TransitionsOptions extends ReadOptions {
   /** The `cursor` of the previous page, or `start`. Without one, the page is the current end. */
   cursor?: string;

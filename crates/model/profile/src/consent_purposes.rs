@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 pub const MARKETING: &str = "marketing";
 
 /// The purposes that every workspace knows, by their standard names.
-pub const BUILTIN_PURPOSES: [&str; 11] = [
+pub const BUILTIN_PURPOSES: [&str; 13] = [
     MARKETING,
     "email_marketing",
     "sms_marketing",
@@ -19,8 +19,10 @@ pub const BUILTIN_PURPOSES: [&str; 11] = [
     "phone_marketing",
     "push_marketing",
     "postal_marketing",
+    "fax_marketing",
     "newsletter",
     "advertising",
+    "ads",
     "analytics",
     "personalization",
 ];

@@ -36,6 +36,7 @@ pub use selection::Selection;
 pub use service::{candidates, context, context_with_period};
 pub use statement::{
     closing_statement, consent_statement, preference_statement, removal_statement, statement,
+    typed_consent_statement,
 };
 pub use text::inferred::{annotation_text, inferred_mark};
 pub use text::outline::{Outline, beside_thread, duration_text, product_text};

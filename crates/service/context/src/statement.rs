@@ -1,7 +1,11 @@
 //! Preferences, consents and the ends of matters as the events that state them.
 
-use acquaint_api::profiles::{ConsentRequest, PreferenceRequest, StatementRequest};
+use acquaint_api::profiles::{
+    ConsentPurposesQuery, ConsentRequest, PreferenceRequest, ProfileQuery, StatementRequest,
+};
 use acquaint_api::story::MatterKind;
+use acquaint_api::{Service, ServiceError};
+use acquaint_profile::same_purpose;
 use serde_json::{Value, json};
 
 /// The statement of a preference.
@@ -34,6 +38,25 @@ pub fn consent_statement(purpose: &str, consent: &ConsentRequest) -> StatementRe
     let properties =
         json!({"purpose": purpose, "granted": consent.granted, "expires_at": consent.expires_at});
     statement("Consent Updated", properties)
+}
+
+/// The statement of a consent whose purpose a person or a model has typed. It fails unless the
+/// workspace knows the purpose, or the customer has decided on it before.
+pub async fn typed_consent_statement(
+    service: &impl Service,
+    key: &str,
+    purpose: &str,
+    granted: bool,
+) -> Result<StatementRequest, ServiceError> {
+    let query = ConsentPurposesQuery { check: Some(purpose.to_owned()) };
+    if let Err(unknown) = service.consent_purposes(&query).await {
+        let query = ProfileQuery { fields: vec!["consents".to_owned()], ..Default::default() };
+        let own = service.profile(key, &query).await.ok().and_then(|profile| profile.consents);
+        if !own.iter().flatten().any(|consent| same_purpose(&consent.purpose, purpose)) {
+            return Err(unknown);
+        }
+    }
+    Ok(consent_statement(purpose, &ConsentRequest { granted, expires_at: None }))
 }
 
 /// The statement that closes a matter, with the words of its outcome.

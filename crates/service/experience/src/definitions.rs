@@ -22,7 +22,7 @@ use acquaint_storage::command::{
     CLAIMS_COMMANDS, EDITION_COMMANDS, RegistryCommand, RegistryOutcome,
 };
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::masks::{description, redact};
 use crate::population::Population;
@@ -76,6 +76,8 @@ impl Segments {
     ) -> Result<SegmentBody, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         check_namespaces(&workspace, request.when.as_ref().unwrap_or(&Value::Null), "/when")?;
+        let replaced = stored_definition(&workspace.experience, name);
+        self.check_purposes(caller, &json!(request), &replaced).await?;
         let put = |known: &Experience, next: &mut ExperienceRow| {
             let mut request = request.clone();
             if let Some(when) = &mut request.when {
@@ -137,6 +139,8 @@ impl Segments {
             // An earlier program would refuse the whole document, and use the defaults.
             proposals::check_allowed(self.local.store(), EDITION_COMMANDS)?;
         }
+        let replaced = json!(self.local.workspace(caller.workspace)?.experience.stored.measures);
+        self.check_purposes(caller, settings, &replaced).await?;
         let set = |known: &Experience, next: &mut ExperienceRow| {
             let settings = self.complete_stages(settings.clone(), known)?;
             let parsed = Settings::parse(&settings).map_err(invalid)?;
@@ -378,6 +382,12 @@ pub(crate) fn readable(context: &ReadContext<'_>, name: &str) -> Result<SegmentR
 pub(crate) fn stored_condition(known: &Experience, name: &str) -> Value {
     let row = known.row.segments.get(name);
     row.and_then(|row| serde_json::from_str(&row.when).ok()).unwrap_or_default()
+}
+
+/// The condition of a segment and the purpose of its trigger, in the form of a request.
+pub(crate) fn stored_definition(known: &Experience, name: &str) -> Value {
+    let purpose = known.row.segments.get(name).and_then(|row| row.purpose.as_ref());
+    json!({"when": stored_condition(known, name), "trigger": {"purpose": purpose}})
 }
 
 pub(crate) fn condition(row: &SegmentRow) -> Result<Condition, Error> {

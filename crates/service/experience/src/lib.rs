@@ -11,6 +11,7 @@
 mod accounts;
 mod catalog;
 mod computed;
+mod consent_purposes;
 mod definitions;
 mod evaluator;
 mod forecast;

@@ -34,6 +34,8 @@ const BEHIND: u16 = 999;
 pub(crate) struct Population<'a> {
     pub(crate) context: &'a ReadContext<'a>,
     pub(crate) segment: Option<SegmentRow>,
+    /// Whether it has only the members with the consent of the segment's trigger.
+    pub(crate) is_audience: bool,
     pub(crate) progress: WorkspaceProgress,
     pub(crate) at: Timestamp,
     /// A position that the rows include. None if the evaluator is behind.
@@ -47,6 +49,7 @@ pub(crate) struct Population<'a> {
 pub(crate) struct Members<'a> {
     pub(crate) rows: &'a Rows<'a>,
     segment: Option<&'a SegmentRow>,
+    is_audience: bool,
     consent: Option<&'a str>,
     at: Timestamp,
 }
@@ -57,7 +60,10 @@ impl Members<'_> {
             return Ok(true);
         }
         let row = customer.row()?;
-        Ok(self.segment.is_none_or(|segment| row.is_in(segment))
+        let is_in = |segment| {
+            row.is_in(segment) && (!self.is_audience || row.has_consent(segment, self.at))
+        };
+        Ok(self.segment.is_none_or(is_in)
             && self.consent.is_none_or(|consent| row.has_granted(consent, self.at)))
     }
 }
@@ -79,12 +85,18 @@ impl<'a> Population<'a> {
         Ok(Self {
             context,
             segment,
+            is_audience: false,
             progress: rows.progress()?,
             at,
             position: None,
             rows,
             passes: None,
         })
+    }
+
+    /// Leaves out the members without the consent of the segment's trigger, if it needs one.
+    pub(crate) fn narrow_to_audience(&mut self) {
+        self.is_audience = self.segment.as_ref().is_some_and(|row| row.purpose.is_some());
     }
 
     /// The time zone of the workspace.
@@ -122,6 +134,7 @@ impl<'a> Population<'a> {
         Members {
             rows: &self.rows,
             segment: self.segment.as_ref(),
+            is_audience: self.is_audience,
             consent: self.context.disclosure().consent(),
             // While a jump of the clock is unconfirmed, a consent ends by the later of the two times.
             at: self.at.max(acquaint_access::now()),
@@ -183,6 +196,17 @@ impl Segments {
         segment: Option<String>,
         read: impl FnOnce(&Population<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
+        self.read_population_with(caller, action, segment, |population| read(&population)).await
+    }
+
+    /// The same for a read that narrows the population.
+    pub(crate) async fn read_population_with<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        segment: Option<String>,
+        read: impl FnOnce(Population<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
         self.require_evaluator()?;
         self.usage.check_lookups(caller, 1)?;
         let experience = Arc::clone(&self.local.workspace(caller.workspace)?.experience);
@@ -194,7 +218,7 @@ impl Segments {
         let (store, at) = (self.result_store()?, self.now());
         let passes = Some(self.gauges.passes.clone());
         let read = self.query.read(caller, action, move |_, context| {
-            read(&Population {
+            read(Population {
                 position,
                 passes,
                 ..Population::new(&store, context, segment.as_deref(), at)?

@@ -83,7 +83,7 @@ impl Visit {
                 graph.map(|graph| response::drawing(plain_svg(&graph, explanation_text)))
             }
             (Route::MembersFile(name), Ok(session)) => {
-                pages::members_file(&session.service, name).await.map(response::csv)
+                pages::members_file(&session.service, name, &self.fields).await.map(response::csv)
             }
             (Route::SubjectFile(key, format), Ok(session)) => {
                 pages::subject_file(&session.service, key, *format).await.map(response::download)

@@ -104,6 +104,9 @@ impl File {
         for constant in &proposal.constants {
             add("--constant", text(constant));
         }
+        for purpose in &self.settings.new_purposes {
+            add("--new-purpose", Some(purpose.clone()));
+        }
         for value in &formats.values {
             add("--value", text(value));
         }

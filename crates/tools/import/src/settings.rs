@@ -46,6 +46,8 @@ pub struct Settings {
     pub constants: Vec<Assignment>,
     /// The forms of the values in cells.
     pub formats: Formats,
+    /// The consent purposes that the workspace need not know.
+    pub new_purposes: Vec<String>,
     /// The addresses and the domains of the company in mails.
     pub company: Vec<String>,
     /// The senders of mails who are one customer each, whatever their `Reply-To`.
@@ -76,6 +78,7 @@ impl Settings {
             }
             ("--customer", _) => self.customers.push(value.clone()),
             ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
+            ("--new-purpose", _) => self.new_purposes.push(value.clone()),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
             ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),
             ("--decimal", _) => formats.decimal = Some(Decimal::parse(value)?),

@@ -99,6 +99,11 @@ impl PrivacyPolicy {
         })
     }
 
+    /// The consents that its purposes need.
+    pub fn consents(&self) -> impl Iterator<Item = &str> {
+        self.purposes.values().filter_map(|purpose| purpose.consent.as_deref())
+    }
+
     /// Checks that there is a purpose with this name.
     pub fn check(&self, name: &str) -> Result<(), String> {
         self.purpose(name).map(drop)

@@ -43,7 +43,7 @@ enum Command {
         #[command(flatten)]
         reader: Reader,
     },
-    /// List the members of a segment
+    /// List the members of a segment who have the consent that it needs
     Members(Named<Members>),
     /// Show the typical channels, categories, friction and answers of the members
     Persona(Named<Reader>),
@@ -80,7 +80,7 @@ struct Put {
     /// Description for people
     #[arg(long, value_name = "TEXT")]
     says: Option<String>,
-    /// Fire triggers only for customers who consent to this purpose
+    /// List and fire triggers only for customers who consent to this purpose
     #[arg(long, value_name = "PURPOSE")]
     consent: Option<String>,
     /// Shortest time between two entries of a customer that fire, such as 7d
@@ -98,7 +98,10 @@ struct Put {
 
 #[derive(Debug, Args)]
 struct Members {
-    /// Print all members as CSV
+    /// List the members without the consent that the segment needs, too
+    #[arg(long)]
+    all: bool,
+    /// Print the whole list as CSV
     #[arg(long, conflicts_with_all = ["json", "limit", "page"])]
     csv: bool,
     /// Members per page, at most 1,000; by default 100
@@ -222,15 +225,15 @@ async fn store(name: &str, request: SegmentRequest, target: Target) -> anyhow::R
 
 async fn members(
     name: &str,
-    Members { csv, limit, page, reader }: Members,
+    Members { all, csv, limit, page, reader }: Members,
 ) -> anyhow::Result<Exit> {
     let (client, at, output) = reader.open()?;
     if !csv {
-        let page = client.members(name, &MembersQuery { limit, page }, &at).await?;
+        let page = client.members(name, &MembersQuery { limit, page, all }, &at).await?;
         return output.print(&page, text::members);
     }
     crate::terminal::restrict_output();
-    let mut response = client.members_csv(name, &at).await?;
+    let mut response = client.members_csv(name, all, &at).await?;
     while let Some(chunk) = response.chunk().await.context("the file is incomplete")? {
         std::io::stdout().write_all(&chunk)?;
     }

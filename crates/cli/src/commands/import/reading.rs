@@ -48,6 +48,10 @@ pub(super) struct Reading {
     /// "event=Order Completed"; repeatable
     #[arg(long = "constant", value_name = "TARGET=VALUE", value_parser = Assignment::of_constant)]
     constants: Vec<Assignment>,
+    /// CSV: consent purpose that the workspace does not know yet, and that is no mistake;
+    /// repeatable
+    #[arg(long = "new-purpose", value_name = "PURPOSE")]
+    new_purposes: Vec<String>,
     /// CSV: value of a column that is read as another one, for example "Status:lost=cancelled";
     /// repeatable
     #[arg(long = "value", value_name = "COLUMN:VALUE=NEW", allow_hyphen_values = true, value_parser = Assignment::of_column)]
@@ -117,6 +121,7 @@ impl Reading {
             snapshot: self.snapshot.clone(),
             missing: self.missing,
             is_upload: false,
+            new_purposes: self.new_purposes.clone(),
             map: self.map.clone(),
             constants: self.constants.clone(),
             formats: Formats {

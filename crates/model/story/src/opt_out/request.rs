@@ -1,12 +1,22 @@
 //! One possible opt-out, and the decisions that settle it.
 
-use acquaint_profile::reading::{Role, plain_name};
+use acquaint_profile::reading::{OptOuts, Role, plain_name};
 use acquaint_profile::rollup::{Consent, Sender};
-use acquaint_profile::{Channel, MessageId, Profile, Timestamp, builtin_purpose};
+use acquaint_profile::{
+    Channel, MARKETING, MessageId, Profile, Timestamp, builtin_purpose, same_purpose,
+};
 use serde::{Deserialize, Serialize};
 
 use super::vocabulary::{EMAIL, Media, PHONE, SMS, WHATSAPP};
 use super::wording::{Certainty, Wording};
+
+/// The built-in purpose of each medium.
+const STANDARD_PURPOSES: [(Media, &str); 4] = [
+    (EMAIL, "email_marketing"),
+    (SMS, "sms_marketing"),
+    (WHATSAPP, "whatsapp_marketing"),
+    (PHONE, "phone_marketing"),
+];
 
 /// A possible opt-out.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -29,6 +39,26 @@ pub struct OptOut {
 }
 
 impl OptOut {
+    /// The purposes whose opt-outs do what it asks for: the standard one of each of its media, and
+    /// the customer's further grants for these media.
+    pub fn purposes<'a>(&self, profile: &'a Profile, lists: &OptOuts) -> Vec<&'a str> {
+        let asked = self.wording.media;
+        if asked == 0 {
+            return vec![MARKETING];
+        }
+        let standard = STANDARD_PURPOSES.into_iter().filter(|(medium, _)| asked & medium != 0);
+        let mut purposes = Vec::from_iter(standard.map(|(_, purpose)| purpose));
+        for held in profile.consents().filter(|held| held.entry.value != Consent::Refused) {
+            let mut of_lists = lists.lists.values().chain([&lists.purpose]);
+            let is_list = of_lists.any(|list| same_purpose(list, held.subject));
+            let media = if is_list { EMAIL } else { media_of_purpose(held.subject, false) };
+            if media & asked != 0 && !purposes.contains(&held.subject) {
+                purposes.push(held.subject);
+            }
+        }
+        purposes
+    }
+
     /// Whether the customer's consents have later decisions on all that it asks for.
     pub(super) fn is_decided(&self, profile: &Profile) -> bool {
         let mut decided = 0;

@@ -36,27 +36,40 @@ const SAMPLE_INTERACTIONS: u64 = 200_000;
 /// The same for the work of their conditions, and for their time.
 const SAMPLE_WORK: usize = 4 * WORK_MAX;
 const SAMPLE_TIME: Duration = Duration::from_secs(10);
+/// The character in the token of a page before the size of an audience.
+const TOTAL_MARK: char = '.';
 /// The longest name in a list.
 const NAME_CHARACTERS_MAX: usize = 200;
 
 impl Segments {
-    /// A page of the members of a segment.
+    /// A page of the audience of a segment, or of all its members.
     pub async fn members(
         self: &Arc<Self>,
         caller: &Caller,
         name: &str,
         query: &MembersQuery,
     ) -> Result<MembersBody, Error> {
-        let (after, limit) = page_of(query.page.as_deref(), query.limit)?;
-        let read = move |population: &Population<'_>| {
+        let (page, counted) = split_total(query.page.as_deref())?;
+        let (after, limit) = page_of(page, query.limit)?;
+        let lists_all = query.all;
+        let read = move |mut population: Population<'_>| {
+            if !lists_all {
+                population.narrow_to_audience();
+            }
             let mut ids = Vec::new();
             population.for_each(after, |id, _| {
                 ids.push(id);
                 Ok(ids.len() <= limit)
             })?;
-            population.page(&ids, limit, population.total()?)
+            let total = counted.map_or_else(|| population.total(), Ok)?;
+            let mut page = population.page(&ids, limit, total)?;
+            // Counting an audience reads all customers, so only its first page does.
+            if population.is_audience {
+                page.next = page.next.map(|next| format!("{next}{TOTAL_MARK}{total}"));
+            }
+            Ok(page)
         };
-        self.read_population(caller, Action::ReadMembers, Some(name.to_owned()), read).await
+        self.read_population_with(caller, Action::ReadMembers, Some(name.to_owned()), read).await
     }
 
     /// The measured facts about the members of a segment.
@@ -163,9 +176,9 @@ impl Segments {
 impl Population<'_> {
     pub(crate) fn total(&self) -> Result<u64, Error> {
         match &self.segment {
-            Some(segment) => Ok(self.totals(&[segment])?[0]),
+            Some(segment) if !self.is_audience => Ok(self.totals(&[segment])?[0]),
             None if !self.context.disclosure().needs_consent() => Ok(self.progress.customers),
-            None => {
+            _ => {
                 let mut total = 0;
                 self.for_each(None, |_, _| {
                     total += 1;
@@ -239,6 +252,11 @@ impl Population<'_> {
         }
         let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
         let folded = context.fold(&view)?;
+        let needed = self.segment.as_ref().and_then(|row| row.purpose.as_ref());
+        // The rows can be behind, and an opt-out holds at once.
+        if self.is_audience && needed.is_some_and(|one| !folded.profile.has_granted(one, self.at)) {
+            return Ok(None);
+        }
         let disclosed = context.disclosed_of(&view, &folded);
         let shows =
             |section, name: &str| disclosed.names(section).is_some_and(|names| names.include(name));
@@ -303,6 +321,16 @@ pub(crate) fn identifier<'v>(
     let member =
         view.members.iter().find(|member| context.namespace(member.rank.0) == namespace)?;
     Some(&member.identifiers.first()?.canonical)
+}
+
+/// The token of a page without the size of the audience, and this size if it has one.
+fn split_total(page: Option<&str>) -> Result<(Option<&str>, Option<u64>), Error> {
+    match page.and_then(|page| page.split_once(TOTAL_MARK)) {
+        Some((id, total)) => {
+            Ok((Some(id), Some(total.parse().map_err(|_| Error::unknown_page())?)))
+        }
+        None => Ok((page, None)),
+    }
 }
 
 /// The customer before a page, and the size of the page.

@@ -11,7 +11,7 @@ use acquaint_cx::{ComputedTrait, Condition, Coverage, FieldCoverage};
 use acquaint_error::Error;
 
 use crate::Segments;
-use crate::definitions::{check_namespaces, invalid_segment, stored_condition};
+use crate::definitions::{check_namespaces, invalid_segment, stored_definition};
 use crate::population::Population;
 
 /// The customers that a preview evaluates, and the members that it lists.
@@ -31,9 +31,11 @@ impl Segments {
         let mut when = request.when.clone().unwrap_or_default();
         check_namespaces(&workspace, &when, "/when")?;
         let stored =
-            request.name.as_ref().map(|name| stored_condition(&workspace.experience, name));
-        exclude_claims(&mut when, &stored.unwrap_or_default());
+            request.name.as_ref().map(|name| stored_definition(&workspace.experience, name));
+        let stored = stored.unwrap_or_default();
+        exclude_claims(&mut when, &stored["when"]);
         let condition = Condition::parse(&when).map_err(invalid_segment)?;
+        self.check_purposes(caller, &serde_json::json!(request), &stored).await?;
         let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
         let read = move |population: &Population<'_>| {
             let context = population.context;

@@ -67,8 +67,10 @@ impl Population<'_> {
         Ok(open.into_iter().next().map(|oldest| {
             let channel = disclosed.text(oldest.channel.as_str()).into_owned();
             let since = oldest.time.to_string();
+            let purposes = oldest.purposes(&folded.profile, &context.workspace.opt_outs);
             let mut entry = OptOutEntryBody::new(member, since, channel, oldest.wording.words);
             (entry.tasks, entry.claimed) = (tasks, oldest.sender.public);
+            entry.purposes = purposes.into_iter().map(str::to_owned).collect();
             entry
         }))
     }

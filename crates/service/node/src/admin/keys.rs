@@ -131,9 +131,13 @@ impl Node {
                 "invalid `name`: expected 1 to {KEY_NAME_BYTES_MAX} bytes"
             )));
         }
+        let purposes = purposes(request)?;
+        // Such a token would fail on each read.
+        let policy = Arc::clone(&self.local.workspace(caller.workspace)?.privacy);
+        purposes.iter().try_for_each(|purpose| policy.check(purpose)).map_err(invalid)?;
         let row = AccessKeyRow {
             name: request.name.clone(),
-            purposes: purposes(request)?,
+            purposes,
             messages_per_second: request.messages_per_second,
             created_ms: Some(now),
             expires_ms: request.valid_seconds.map(|seconds| now + i64::from(seconds) * 1_000),

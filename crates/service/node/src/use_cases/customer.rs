@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use acquaint_api::context::{ContextBody, ContextQuery};
 use acquaint_api::profiles::{
-    ClaimedProfileBody, IdentifiersBody, StatedBody, StatementRequest, TimelinePage,
+    ClaimedProfileBody, ConsentPurposesBody, ConsentPurposesQuery, IdentifiersBody, StatedBody,
+    StatementRequest, TimelinePage,
 };
 use acquaint_api::story::Period;
 use acquaint_api::{ProfileKey, ServiceError, TimelineQuery};
@@ -167,6 +168,14 @@ impl Authorized<ReadOne> {
 }
 
 impl Authorized<StateOne> {
+    /// The consent purposes that a statement can name.
+    pub fn consent_purposes<'a>(
+        &'a self,
+        query: &'a ConsentPurposesQuery,
+    ) -> Running<'a, ConsentPurposesBody> {
+        Box::pin(self.node.segments.consent_purposes(&self.caller, query))
+    }
+
     /// Stores a statement about a customer.
     pub fn state<'a>(
         &'a self,

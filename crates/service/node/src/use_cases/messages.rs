@@ -1,6 +1,9 @@
 //! The use cases of senders.
 
-use acquaint_api::tracking::Report;
+use acquaint_api::ErrorCode;
+use acquaint_api::limits::BATCH_MESSAGES_MAX;
+use acquaint_api::tracking::{Message, Report};
+use acquaint_error::Error;
 use acquaint_ingest::{IngestOptions, Messages};
 use acquaint_query::LookupOptions;
 use bytes::Bytes;
@@ -8,6 +11,18 @@ use bytes::Bytes;
 use super::Authorized;
 use super::authorized::Running;
 use super::scopes::Ingest;
+
+/// The messages with these texts, if one batch may have them.
+pub(super) fn batch(messages: &[&str]) -> Result<Messages, Error> {
+    let count = messages.len();
+    if count > BATCH_MESSAGES_MAX {
+        let message =
+            format!("batch of {count} messages exceeds the limit of {BATCH_MESSAGES_MAX}");
+        return Err(Error::refused(ErrorCode::TooLarge, message));
+    }
+    let messages: Vec<_> = messages.iter().map(|text| Message::from_text(text)).collect();
+    Ok(Box::new(messages.into_iter()))
+}
 
 impl Authorized<Ingest> {
     /// Ingests messages, and returns a verdict for each.

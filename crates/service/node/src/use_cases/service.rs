@@ -24,14 +24,13 @@ use acquaint_api::imports::{
     KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
 };
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
-use acquaint_api::limits::BATCH_MESSAGES_MAX;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
-    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
-    TraitHistoryQuery,
+    ConsentPurposesBody, ConsentPurposesQuery, DoctorBody, EpochBody, ExplanationBody, FactBody,
+    FactRequest, FactStatement, FactsBody, GraphBody, HealthBody, IdentifiersBody, LookupBody,
+    LookupRequest, ProfileBody, ProfileQuery, RebuildBody, RebuildRequest, RecallQuery, RulesBody,
+    RulesRequest, RulesTextBody, StatedBody, StatementRequest, SubjectQuery, TimelinePage,
+    TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use acquaint_api::review::{
@@ -41,13 +40,12 @@ use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{
     ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery, Tallied,
 };
-use acquaint_api::tracking::{Message, Report, SourcesBody, SourcesReport};
+use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
 use acquaint_api::{
-    DoctorReport, ErrorCode, NdjsonStream, ReadOptions, Reply, Service, ServiceError,
-    experience as cx,
+    DoctorReport, NdjsonStream, ReadOptions, Reply, Service, ServiceError, experience as cx,
 };
 use acquaint_error::Error;
-use acquaint_ingest::{IngestOptions, Messages};
+use acquaint_ingest::IngestOptions;
 use acquaint_query::{
     AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions, parsed,
     profile_key,
@@ -56,6 +54,7 @@ use acquaint_replica::ReadGuarantee;
 use acquaint_reports::Safeguards;
 use serde::de::DeserializeOwned;
 
+use super::messages::batch;
 use super::scopes::{
     Admin, AuditRead, ChangesRead, Erase, Export, FactsRead, FactsWrite, Ingest, KeysAdmin,
     ProfilesRead, ReadOne, ScopeMarker, StateOne,
@@ -155,17 +154,6 @@ impl NodeService {
     }
 }
 
-fn batch(messages: &[&str]) -> Result<Messages, Error> {
-    let count = messages.len();
-    if count > BATCH_MESSAGES_MAX {
-        let message =
-            format!("batch of {count} messages exceeds the limit of {BATCH_MESSAGES_MAX}");
-        return Err(Error::refused(ErrorCode::TooLarge, message));
-    }
-    let messages: Vec<_> = messages.iter().map(|text| Message::from_text(text)).collect();
-    Ok(Box::new(messages.into_iter()))
-}
-
 impl Service for NodeService {
     fn is_for_one_customer(&self) -> bool {
         self.caller.is_confined()
@@ -200,6 +188,7 @@ impl Service for NodeService {
     }
 
     calls! {
+        StateOne consent_purposes(query: &ConsentPurposesQuery) -> ConsentPurposesBody;
         Admin put_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
             -> cx::ComputedTraitBody;
         Admin put_checked_computed_trait(name: &str, request: &cx::ComputedTraitRequest)

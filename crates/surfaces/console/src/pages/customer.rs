@@ -85,7 +85,8 @@ pub(super) async fn profile(
     let latest = service.timeline(key, &query).await?.interactions;
     let accounts = accounts::of_customer(service, &profile, query.at).await;
     let forms = Forms { viewer, id: &profile.id };
-    let overview = overview(&profile, &latest, &forms, html! { (accounts) (measured) });
+    let purposes = statement::purposes(service, &profile).await;
+    let overview = overview(&profile, &latest, &forms, &purposes, html! { (accounts) (measured) });
     let content = html! { (statement::outcome(fields)) (claimants(&claimed_by)) (overview) };
     Ok(framed(&profile, "Profile", content))
 }
@@ -106,6 +107,7 @@ fn overview(
     profile: &ProfileBody,
     latest: &[InteractionBody],
     forms: &Forms<'_>,
+    purposes: &[String],
     derived: Markup,
 ) -> Markup {
     html! {
@@ -130,7 +132,7 @@ fn overview(
             }
             .stack {
                 .actions {
-                    (forms.note()) (forms.consent(profile.consents.as_deref().unwrap_or_default()))
+                    (forms.note()) (forms.consent(purposes))
                 }
                 (derived)
                 (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))

@@ -2,10 +2,11 @@
 //!
 //! Each stores a statement, and leads to the profile at the position of this write.
 
-use acquaint_api::profiles::{ConsentBody, ConsentRequest, StatementRequest};
+use acquaint_api::profiles::{ConsentPurposesQuery, ProfileBody, StatementRequest};
 use acquaint_api::story::{MatterBody, MatterKind, MatterState};
 use acquaint_api::{ErrorCode, Service, ServiceError};
-use acquaint_context::{clean, closing_statement, consent_statement, statement};
+use acquaint_context::{clean, closing_statement, statement, typed_consent_statement};
+use acquaint_profile::same_purpose;
 use maud::{Markup, html};
 use serde_json::json;
 
@@ -52,11 +53,11 @@ impl Forms<'_> {
         self.form("note", html! { "Add a note…" }, content)
     }
 
-    pub(super) fn consent(&self, known: &[ConsentBody]) -> Markup {
+    pub(super) fn consent(&self, known: &[String]) -> Markup {
         let content = html! {
             label { "Consent to" input name="purpose" list="purposes" autocomplete="off" required; }
             datalist #purposes {
-                @for one in known { option value=(clean(&one.purpose, CHARS_MAX)) {} }
+                @for one in known { option value=(clean(one, CHARS_MAX)) {} }
             }
             .controls {
                 label {
@@ -89,6 +90,16 @@ impl Forms<'_> {
     }
 }
 
+/// The purposes that the form of a consent proposes: the customer's own, and then the workspace's.
+pub(super) async fn purposes(service: &impl Service, profile: &ProfileBody) -> Vec<String> {
+    let own = Vec::from_iter(profile.consents.iter().flatten().map(|one| one.purpose.clone()));
+    // A viewer who may not list them gets no form.
+    let known = service.consent_purposes(&ConsentPurposesQuery::default()).await;
+    let mut others = known.unwrap_or_default().purposes;
+    others.retain(|other| !own.iter().any(|one| same_purpose(one, other)));
+    [own, others].concat()
+}
+
 /// The notice on the profile after a form.
 pub(super) fn outcome(fields: &Fields) -> Markup {
     let message = match fields.get("saved") {
@@ -105,7 +116,7 @@ pub(super) async fn store(
     key: &str,
     form: &Fields,
 ) -> Result<Url, ServiceError> {
-    let position = state(service, key, read(form)?).await?;
+    let position = state(service, key, read(service, key, form).await?).await?;
     Ok(Url::customer(key, "").with("saved", form.get("form")).with("after", position.as_str()))
 }
 
@@ -126,7 +137,11 @@ pub(super) async fn state(
     Ok(stated.position.to_string())
 }
 
-fn read(form: &Fields) -> Result<StatementRequest, ServiceError> {
+async fn read(
+    service: &impl Service,
+    key: &str,
+    form: &Fields,
+) -> Result<StatementRequest, ServiceError> {
     let required = |name| form.required::<String>(name);
     Ok(match form.get("form") {
         Some("note") => {
@@ -135,8 +150,8 @@ fn read(form: &Fields) -> Result<StatementRequest, ServiceError> {
             statement(event, json!({"text": required("text")?, "due_at": form.get("due")}))
         }
         Some("consent") => {
-            let consent = ConsentRequest { granted: form.required("granted")?, expires_at: None };
-            consent_statement(&required("purpose")?, &consent)
+            let granted = form.required("granted")?;
+            typed_consent_statement(service, key, &required("purpose")?, granted).await?
         }
         Some("close") => {
             let kind = serde_json::from_value(form.get("kind").into());

@@ -126,7 +126,7 @@ fn secure(document: &mut OpenApi) {
             continue;
         }
         // A statement about a customer is a message.
-        let endings = ["/preferences/{topic}", "/{purpose}", "/statements"];
+        let endings = ["/preferences/{topic}", "/{purpose}", "/statements", "/consent-purposes"];
         let is_statement = endings.iter().any(|ending| path.ends_with(ending));
         let schemes: &[&str] = if tracking::is_endpoint(path) || is_statement {
             &["writeKey", "token"]

@@ -64,6 +64,7 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(preferences::read))
         .routes(routes!(preferences::state, preferences::remove))
         .routes(routes!(preferences::consent))
+        .routes(routes!(preferences::consent_purposes))
         .routes(routes!(preferences::event))
         .routes(routes!(context::read))
         .routes(routes!(customer_tokens::create))

@@ -1,8 +1,8 @@
 //! The preferences and consents of a customer, one by one.
 
 use acquaint_api::profiles::{
-    AssuredPreferences, ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody,
-    StatementRequest,
+    AssuredPreferences, ConsentPurposesBody, ConsentPurposesQuery, ConsentRequest,
+    PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
 };
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
@@ -211,6 +211,24 @@ pub(crate) async fn consent(
     JsonBody(consent): JsonBody<ConsentRequest>,
 ) -> Result<Json<StatedBody>, Failure> {
     sender.state(&key, &consent_statement(&purpose, &consent)).await
+}
+
+/// Get the consent purposes of the workspace, or check one that somebody has typed.
+#[utoipa::path(
+    get,
+    path = "/v1/consent-purposes",
+    tag = "profiles",
+    params(ConsentPurposesQuery),
+    responses(
+        (status = 200, description = "The consent purposes.", body = ConsentPurposesBody),
+        (status = 400, description = "The purpose to check is unknown.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn consent_purposes(
+    sender: Sender,
+    Parameters(query): Parameters<ConsentPurposesQuery>,
+) -> Result<Json<ConsentPurposesBody>, Failure> {
+    Ok(Json(sender.0.consent_purposes(&query).await?))
 }
 
 /// State something about a customer, such as a note or a promise.

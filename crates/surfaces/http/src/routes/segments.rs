@@ -33,7 +33,10 @@ pub(crate) struct MembersParameters {
     limit: Option<usize>,
     /// The `next` token of the previous page.
     page: Option<String>,
-    /// `csv` gives all members instead of a page, as does `Accept: text/csv`.
+    /// Whether to list the members without the consent of the segment's trigger too.
+    #[serde(default)]
+    all: bool,
+    /// `csv` gives the whole list instead of a page, as does `Accept: text/csv`.
     #[param(inline)]
     format: Option<Format>,
 }
@@ -165,7 +168,7 @@ pub(crate) async fn preview_segment(
     Ok(respond(body, Json))
 }
 
-/// Get a page of the members of a segment, or all of them as CSV.
+/// Get a page of the members of a segment who have its consent, or the whole list as CSV.
 #[utoipa::path(
     get,
     path = "/v1/segments/{name}/members",
@@ -188,14 +191,14 @@ pub(crate) async fn members(
     Segment(name): Segment,
     ReadQuery { parameters, at }: ReadQuery<MembersParameters>,
 ) -> Result<Response, Failure> {
-    let MembersParameters { limit, page, format } = parameters;
+    let MembersParameters { limit, page, all, format } = parameters;
     let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
     let is_csv = format
         .map_or(accept.is_some_and(|kind| kind.starts_with("text/csv")), |own| own == Format::Csv);
     if is_csv {
-        return csv(caller, &app, name, page, &at).await;
+        return csv(caller, &app, name, largest(page, all), &at).await;
     }
-    Ok(respond(caller.members(&name, &MembersQuery { limit, page }, &at).await?, Json))
+    Ok(respond(caller.members(&name, &MembersQuery { limit, page, all }, &at).await?, Json))
 }
 
 /// Streams the members, page by page. An error after the first page breaks the connection.
@@ -203,24 +206,27 @@ async fn csv(
     caller: Authorized<ProfilesRead>,
     app: &App,
     name: String,
-    page: Option<String>,
+    query: MembersQuery,
     at: &ReadGuarantee,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let Read { reached, outcome } = caller.members(&name, &largest(page), at).await?;
-    let file = outcome.map_err(Failure::from).and_then(|first| file(caller, name, place, first));
+    let Read { reached, outcome } = caller.members(&name, &query, at).await?;
+    let file = outcome
+        .map_err(Failure::from)
+        .and_then(|first| file(caller, name, query.all, place, first));
     Ok(respond(Read { reached, outcome: file }, |file| file))
 }
 
 /// The query for a page of the largest size.
-fn largest(page: Option<String>) -> MembersQuery {
-    MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page }
+fn largest(page: Option<String>, all: bool) -> MembersQuery {
+    MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page, all }
 }
 
 /// The file that begins with the page `first`. It owns the place until it ends.
 fn file(
     caller: Authorized<ProfilesRead>,
     name: String,
+    all: bool,
     place: Place,
     first: MembersBody,
 ) -> Result<Response, Failure> {
@@ -240,7 +246,7 @@ fn file(
             if next.is_none() {
                 return Ok(None);
             }
-            let (query, at) = (largest(next), ReadGuarantee::default());
+            let (query, at) = (largest(next, all), ReadGuarantee::default());
             let page = caller.members(&name, &query, &at).await?.outcome?;
             if page.building.is_some() && page.position.is_some() {
                 return Err(Error::conflict("the segment has changed during its export"));

@@ -32,6 +32,8 @@ const LISTED: [&str; 13] = [
     "PUT /v1/profiles/{key}/consents/{purpose}",
     "PUT /v1/profiles/{key}/preferences/{topic}",
 ];
+/// The open route that names no customer.
+const OF_WORKSPACE: &str = "GET /v1/consent-purposes";
 const UNDOCUMENTED: [&str; 2] =
     ["GET /v1/preference-center", "GET /v1/spaces/x/collections/users/profiles/{key}/traits"];
 
@@ -106,6 +108,10 @@ async fn only_the_listed_routes_are_open_and_only_for_its_customer() {
     let (own_id, before) = (surface.get(&ada).await.json()["id"].take(), surface.get(&bob).await);
     assert!(LISTED.iter().all(|route| ROUTES.contains(route)));
     for route in ROUTES.iter().chain(&UNDOCUMENTED) {
+        if *route == OF_WORKSPACE {
+            assert_eq!(ask(&surface, &token, route, "").await.status, 200);
+            continue;
+        }
         if !LISTED.contains(route) {
             let answer = ask(&surface, &token, route, "user_id:ada").await;
             let public = ask(&surface, "", route, "user_id:ada").await;

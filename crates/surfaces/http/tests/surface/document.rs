@@ -42,6 +42,7 @@ pub(crate) const ROUTES: &[&str] = &[
     "GET /v1/computed-traits",
     "GET /v1/computed-traits/{name}",
     "GET /v1/connectors/{workspace}/{name}",
+    "GET /v1/consent-purposes",
     "GET /v1/duplicates",
     "GET /v1/duplicates/runs",
     "GET /v1/erasures",

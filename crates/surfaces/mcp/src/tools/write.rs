@@ -6,12 +6,10 @@
 use std::sync::Arc;
 
 use acquaint_api::keys::customer_tokens::OWN_WORDS_EVENTS;
-use acquaint_api::profiles::{
-    ConsentRequest, PreferenceRequest, ProfileQuery, StatedBody, StatementRequest,
-};
+use acquaint_api::profiles::{PreferenceRequest, ProfileQuery, StatedBody, StatementRequest};
 use acquaint_api::{ReadOptions, Service};
 use acquaint_context::{
-    clean, consent_statement, fence, is_same_name, preference_statement, statement,
+    clean, fence, is_same_name, preference_statement, statement, typed_consent_statement,
 };
 use rmcp::model::Tool;
 use serde::Deserialize;
@@ -112,9 +110,9 @@ pub(super) async fn opt_out<S: Service>(
     service: &S,
     OptOut { customer, purpose, create }: OptOut,
 ) -> Result<Answer, ToolError> {
-    let refusal = consent_statement(&purpose, &ConsentRequest { granted: false, expires_at: None });
+    let refusal = typed_consent_statement(service, &customer, &purpose, false).await?;
     let stored = service.state(&customer, &StatementRequest { create, ..refusal }).await?;
-    // The agent may have guessed the name of the purpose. Not every key can be read, though.
+    // The customer may have meant further purposes. Not every key can be read, though.
     let at = ReadOptions { after: Some(stored.position.clone()), ..ReadOptions::default() };
     let query = ProfileQuery { fields: vec!["consents".to_owned()], at, ..Default::default() };
     let consents = service.profile(&customer, &query).await.ok().and_then(|one| one.consents);

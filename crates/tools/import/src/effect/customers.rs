@@ -55,9 +55,6 @@ pub struct Comparison {
     /// Those whose login has another address, or whose address has another login.
     #[serde(skip)]
     pub(super) contradicted: u64,
-    /// The purposes in their profiles.
-    #[serde(skip)]
-    pub(super) purposes: BTreeSet<String>,
 }
 
 /// The customers so far. One who was joined to another has no keys.
@@ -102,7 +99,7 @@ fn fact(name: &str, value: &Value) -> u64 {
 }
 
 fn consent(purpose: &str, granted: bool) -> u64 {
-    fact(&format!("consent.{purpose}"), &granted.into())
+    fact(&format!("consent.{}", acquaint_profile::purpose_key(purpose)), &granted.into())
 }
 
 impl People {
@@ -213,7 +210,6 @@ impl Comparison {
         let mut profiles = BTreeMap::new();
         for answer in answers {
             let Some(profile) = &answer.profile else { continue };
-            self.purposes.extend(profile.consents.iter().flatten().map(|one| one.purpose.clone()));
             // Two logins stay two customers.
             if is_of(answer, LOGIN) || !(has_login && has(profile, LOGIN)) {
                 has_login |= has(profile, LOGIN);

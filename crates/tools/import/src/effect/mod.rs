@@ -5,6 +5,7 @@ mod check;
 mod customers;
 mod lost_values;
 mod money;
+mod purposes;
 mod targets;
 
 use std::collections::BTreeMap;

@@ -54,6 +54,18 @@ impl Columns {
         })
     }
 
+    /// The consent purposes of its targets, each with its column unless it is that of a constant.
+    pub(crate) fn purposes(&self) -> Vec<(Option<String>, String)> {
+        let columns = self.names.iter().zip(&self.targets);
+        let columns = columns.filter_map(|(name, target)| Some((Some(name), target.as_ref()?)));
+        let constants = self.constants.iter().map(|(target, _)| (None, target));
+        let mut all = Vec::new();
+        for (column, target) in columns.chain(constants) {
+            all.extend(target.purposes().into_iter().map(|one| (column.cloned(), one.to_owned())));
+        }
+        all
+    }
+
     /// Whether `--skip` leaves the row out.
     pub(crate) fn is_skipped(&self, record: &StringRecord) -> bool {
         self.names.iter().zip(record).any(|(name, cell)| self.formats.is_skipped(name, cell))

@@ -158,6 +158,19 @@ impl FromStr for Target {
 }
 
 impl Target {
+    /// The consent purposes on which it decides.
+    pub(super) fn purposes(&self) -> Vec<&str> {
+        match &self.destination {
+            Destination::OptOut(list) if self.kind == Kind::Each => {
+                list.split(',').map(str::trim).collect()
+            }
+            Destination::Consent(one) | Destination::OptIn(one) | Destination::OptOut(one) => {
+                vec![one.as_str()]
+            }
+            _ => Vec::new(),
+        }
+    }
+
     /// Whether a message cannot have the values of both targets.
     pub(crate) fn excludes(&self, other: &Self) -> bool {
         match (&self.destination, &other.destination) {

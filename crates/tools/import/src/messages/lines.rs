@@ -66,6 +66,14 @@ impl Lines {
         Self { reader: Reader::Mail(Box::new(mailbox)), entries: Entries::default() }
     }
 
+    /// The consent purposes that the mapping of a table names, each with its column.
+    pub(crate) fn purposes(&self) -> Vec<(Option<String>, String)> {
+        match &self.reader {
+            Reader::Table(table) => table.columns.purposes(),
+            _ => Vec::new(),
+        }
+    }
+
     /// Sets the company's side of mails. Other files have none.
     pub(crate) fn set_company(&mut self, settings: &Settings) -> Result<(), Error> {
         match &mut self.reader {

@@ -2,14 +2,12 @@
 //!
 //! A column that looks like a consent and gets no such target has a warning.
 
-use std::collections::BTreeMap;
-
 use super::question::{Question, constant, map, translation};
 use super::sample::{Column, FEW, is_date};
 use super::statuses::unknown_question;
 use super::{Planner, path};
 use crate::mapping::consents::{Answer, is_opt_out_word};
-use crate::mapping::{Kind, Mapping, WORDS, comparable, is_code, member};
+use crate::mapping::{Kind, WORDS, comparable, is_code, member};
 use crate::values::cells::{is_missing, list};
 use crate::warnings::excerpt;
 
@@ -118,28 +116,6 @@ impl<'a> Planner<'a> {
                     .or("they refuse nothing", refuses("no"));
             self.questions.push(question);
         }
-    }
-
-    /// The purposes that the user has not named, each with its origin.
-    pub(super) fn guessed_purposes(&self, given: &Mapping<'_>) -> BTreeMap<String, String> {
-        let mut purposes = BTreeMap::new();
-        let mut add = |target: &str, origin: &str| {
-            // The first of several purposes stands for all.
-            purposes
-                .extend(purposes_of(target).next().map(|one| (one.to_owned(), origin.to_owned())));
-        };
-        for constant in &self.constants[given.constants.len()..] {
-            add(constant.column(), "the name of the file");
-        }
-        for (index, column) in self.sample.columns.iter().enumerate() {
-            if !self.is_given[index] && !column.cells.is_empty() {
-                add(
-                    self.targets[index].as_deref().unwrap_or_default(),
-                    &format!("`{}`", column.name),
-                );
-            }
-        }
-        purposes
     }
 
     fn consent(&self, column: &Column) -> Option<String> {

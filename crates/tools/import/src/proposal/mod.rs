@@ -27,8 +27,6 @@ mod statuses;
 mod tickets;
 mod totals;
 
-use std::collections::BTreeMap;
-
 use self::sample::Column;
 use crate::mapping::{Assignment, Formats, Kind, Layouts, Mapping, Target};
 use crate::settings::Settings;
@@ -66,8 +64,6 @@ pub struct Proposal {
     pub(crate) ids: Vec<IdColumn>,
     /// Whether the first question is which column identifies the customer.
     pub(crate) lacks_identifier: bool,
-    /// The guessed purposes, each with its origin.
-    pub(crate) purposes: BTreeMap<String, String>,
 }
 
 /// A column with its target.
@@ -301,8 +297,7 @@ impl<'a> Planner<'a> {
         let kind = Some(if is_itemised { Kind::Items } else { self.kind });
         let layout = &self.layouts.first().name;
         let login = self.guessed("userId").filter(|_| self.has("traits.email"));
-        let (login, purposes) =
-            (login.map(|column| column.key.clone()), self.guessed_purposes(given));
+        let login = login.map(|column| column.key.clone());
         let (ids, lacks_identifier) = (self.id_columns(), !self.has_any(Target::is_identifier));
         let mapped = self.sample.columns.iter().zip(&self.targets).map(MappedColumn::new).collect();
         let columns = self.sample.columns.iter().zip(self.targets).zip(self.is_given);
@@ -321,7 +316,6 @@ impl<'a> Planner<'a> {
             login,
             ids,
             lacks_identifier,
-            purposes,
         }
     }
 }

@@ -83,6 +83,7 @@ impl Shop {
     async fn open(directory: TempDir, cursor: String) -> Self {
         let mut config = config(directory.path(), 2);
         config.changes.private_webhooks = true;
+        config.workspaces[0].consent_purposes.marketing.insert("mail".to_owned());
         let node = Node::open(config).await.unwrap();
         Self { service: NodeService::new(node.clone(), caller(&node)), node, cursor, directory }
     }
@@ -149,7 +150,8 @@ impl Shop {
 
     async fn members(&self, name: &str) -> BTreeSet<String> {
         self.settle().await;
-        let (mut query, mut ids) = (MembersQuery { limit: Some(3), page: None }, BTreeSet::new());
+        let (mut query, mut ids) =
+            (MembersQuery { limit: Some(3), page: None, all: true }, BTreeSet::new());
         loop {
             let page = self.service.members(name, &query, AT).await.unwrap();
             page.members.into_iter().for_each(|member| assert!(ids.insert(member.id)));

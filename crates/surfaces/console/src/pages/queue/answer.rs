@@ -65,15 +65,20 @@ pub(super) fn outcome(fields: &Fields) -> Markup {
 
 pub(crate) async fn store(service: &impl Service, form: &Fields) -> Result<Url, ServiceError> {
     let customer: String = form.required("customer")?;
-    let position = state(service, &customer, read(form)?).await?;
+    let statements = match opt_outs::read(service, &customer, form).await? {
+        Some(statements) => statements,
+        None => vec![read(form)?],
+    };
+    // All are stored under one customer, so the position of the last includes the others.
+    let mut position = String::new();
+    for statement in statements {
+        position = state(service, &customer, statement).await?;
+    }
     let page = Url::of("/queue").keeping(form, &PLACE);
     Ok(page.with("saved", form.get("kind")).with("after", position.as_str()))
 }
 
 fn read(form: &Fields) -> Result<StatementRequest, ServiceError> {
-    if let Some(statement) = opt_outs::read(form)? {
-        return Ok(statement);
-    }
     let kind = serde_json::from_value(form.get("kind").into());
     let kind = kind.map_err(|_| Fields::invalid("kind"))?;
     let id: serde_json::Value = form.required("id")?;

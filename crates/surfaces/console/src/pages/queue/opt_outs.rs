@@ -1,10 +1,10 @@
 //! The queue of possible opt-outs, with the forms that take a customer off it.
 
 use acquaint_api::experience::{OptOutEntryBody, OptOutsBody, OptOutsQuery, QueuesQuery};
-use acquaint_api::profiles::{ConsentRequest, StatementRequest};
+use acquaint_api::profiles::StatementRequest;
 use acquaint_api::story::OPT_OUT_REVIEW_ID;
 use acquaint_api::{ReadOptions, Service, ServiceError};
-use acquaint_context::{consent_statement, statement};
+use acquaint_context::{statement, typed_consent_statement};
 use maud::{Markup, html};
 use serde_json::json;
 
@@ -15,6 +15,8 @@ use crate::pages::statement::CHARS_MAX;
 use crate::request::Fields;
 use crate::view::{Url, counted, hidden, members, more, terms, text};
 
+/// The purposes that one form refuses, at most.
+const PURPOSES_MAX: usize = acquaint_profile::rollup::CONSENTS_MAX;
 /// The name of the queue in the address of its page.
 pub(super) const NAME: &str = "opt-outs";
 pub(super) const TITLE: &str = "Possible opt-outs";
@@ -102,8 +104,6 @@ fn forms(entry: &OptOutEntryBody, fields: &Fields) -> Markup {
             }
         }
     };
-    let medium = Some(&*entry.channel).filter(|one| ["sms", "whatsapp", "phone"].contains(one));
-    let purpose = format!("{}_marketing", medium.unwrap_or("email"));
     html! {
         details.opens {
             summary.button {
@@ -111,7 +111,10 @@ fn forms(entry: &OptOutEntryBody, fields: &Fields) -> Markup {
                 @if let Some(name) = &entry.customer.name { span.unseen { " " (text(name)) } }
             }
             (form("refusal", html! {
-                label.wide { "Purpose" input name="purpose" value=(purpose) required; }
+                label.wide {
+                    "Purposes, with commas between them"
+                    input name="purpose" value=(entry.purposes.join(", ")) required;
+                }
                 button.primary { "Record the refusal" }
             }))
             (form("review", html! {
@@ -122,17 +125,36 @@ fn forms(entry: &OptOutEntryBody, fields: &Fields) -> Markup {
     }
 }
 
-/// The statement of a form of this queue. None for another form.
-pub(super) fn read(form: &Fields) -> Result<Option<StatementRequest>, ServiceError> {
+/// The statements of a form of this queue. None for another form.
+pub(super) async fn read(
+    service: &impl Service,
+    customer: &str,
+    form: &Fields,
+) -> Result<Option<Vec<StatementRequest>>, ServiceError> {
     Ok(match form.get("kind") {
-        Some("refusal") => {
-            let refusal = ConsentRequest { granted: false, expires_at: None };
-            Some(consent_statement(&form.required::<String>("purpose")?, &refusal))
-        }
+        Some("refusal") => Some(opt_outs(service, customer, form).await?),
         Some("review") => {
             let text: String = form.required("text")?;
-            Some(statement("Note Added", json!({"id": OPT_OUT_REVIEW_ID, "text": text})))
+            Some(vec![statement("Note Added", json!({"id": OPT_OUT_REVIEW_ID, "text": text}))])
         }
         _ => None,
     })
+}
+
+/// An opt-out for each typed purpose. All are checked before the first is stored.
+async fn opt_outs(
+    service: &impl Service,
+    customer: &str,
+    form: &Fields,
+) -> Result<Vec<StatementRequest>, ServiceError> {
+    let typed: String = form.required("purpose")?;
+    let purposes = Vec::from_iter(typed.split(',').map(str::trim).filter(|one| !one.is_empty()));
+    if !(1..=PURPOSES_MAX).contains(&purposes.len()) {
+        return Err(Fields::invalid("purpose"));
+    }
+    let mut statements = Vec::new();
+    for purpose in purposes {
+        statements.push(typed_consent_statement(service, customer, purpose, false).await?);
+    }
+    Ok(statements)
 }

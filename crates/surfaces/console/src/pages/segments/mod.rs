@@ -29,6 +29,8 @@ pub(super) use reason::membership;
 
 /// The members in a file, which the console holds in memory.
 const FILE_MEMBERS_MAX: u64 = 50_000;
+/// The field that asks for the members without the segment's consent too.
+const ALL: &str = "all";
 /// The most frequent names of each fact of a persona.
 const TYPICAL_MAX: usize = 3;
 /// The characters of a condition in words, except in the list.
@@ -86,31 +88,51 @@ pub(super) async fn page(
 ) -> Outcome<Page> {
     let at = read_options(fields);
     let segment = service.segment(name, &at).await?;
+    let all = fields.get(ALL).is_some();
     let (mut listed, mut typical) = (empty("The segment is disabled."), html! {});
     if segment.state != SegmentState::Disabled {
-        let query = MembersQuery { page: fields.text("page"), limit: None };
+        let query = MembersQuery { page: fields.text("page"), limit: None, all };
         let page = service.members(name, &query, &at).await?;
         if query.page.is_none() && page.total > 0 {
             typical = service.persona(name, &at).await.as_ref().map_or_else(problem, persona);
         }
-        let next = more(Url::segment(name, ""), page.next.as_ref());
-        listed = html! { (members::list(&page, Some(name))) (next) };
+        let next = more(Url::segment(name, "").keeping(fields, &[ALL]), page.next.as_ref());
+        listed = html! { (audience(&segment, all)) (members::list(&page, Some(name))) (next) };
     }
     let content = html! {
-        (heading(spaced(name), text(&segment.says))) (actions(&segment, viewer))
+        (heading(spaced(name), text(&segment.says))) (actions(&segment, viewer, fields))
         (reason::bounds(&segment.bounds))
         .columns { .stack { (definition(&segment)) (typical) } .stack.wide { (listed) } }
     };
     Ok(Area::Segments.page("Segment", content))
 }
 
-fn actions(segment: &SegmentBody, viewer: &Viewer) -> Markup {
+/// The notice on whether the list and its file have the members without the segment's consent.
+fn audience(segment: &SegmentBody, all: bool) -> Markup {
+    let Some(purpose) = &segment.trigger.purpose else { return html! {} };
+    let url = Url::segment(&segment.name, "");
+    html! {
+        @if all {
+            p.notice.warn {
+                "The list and its file also have members without consent to " (spaced(purpose)) ". "
+                a href=(url) { "Leave them out" }
+            }
+        } @else {
+            p.notice {
+                "The list and its file have only members with consent to " (spaced(purpose)) ". "
+                a href=(url.with(ALL, "true")) { "Show all members" }
+            }
+        }
+    }
+}
+
+fn actions(segment: &SegmentBody, viewer: &Viewer, fields: &Fields) -> Markup {
     let (name, is_enabled) = (segment.name.as_str(), segment.state != SegmentState::Disabled);
     html! {
         .actions {
             @if is_enabled {
                 a.button href=(Url::of("/experience").with("segment", name)) { "Its measures" }
-                a.button href=(Url::segment(name, "/members.csv")) { "Download CSV" }
+                a.button href=(Url::segment(name, "/members.csv").keeping(fields, &[ALL])) { "Download CSV" }
             }
             @if viewer.may_define() {
                 a.button href=(Url::segment(name, "/edit")) { "Edit…" }
@@ -206,13 +228,18 @@ pub(super) async fn change(service: &impl Service, name: &str, form: &Fields) ->
     Ok(next.with("stated", name))
 }
 
-/// All members as CSV. A file has no place for a mark, so an incomplete one is an error.
-pub(crate) async fn members_file(service: &impl Service, name: &str) -> Outcome<String> {
+/// The list of members as CSV. A file has no place for a mark, so an incomplete one is an error.
+pub(crate) async fn members_file(
+    service: &impl Service,
+    name: &str,
+    fields: &Fields,
+) -> Outcome<String> {
     let refuse = |code, reason: &str| {
         Err(ServiceError::refused(code, format!("cannot write the file: {reason}")))
     };
     let mut file = MEMBERS_CSV_HEADER.to_owned();
-    let mut query = MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page: None };
+    let all = fields.get(ALL).is_some();
+    let mut query = MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page: None, all };
     loop {
         let page = service.members(name, &query, &ReadOptions::default()).await?;
         if page.building.is_some() {

@@ -5,6 +5,7 @@ mod claims;
 mod consents;
 mod lasting;
 mod preferences;
+mod purposes;
 mod receivers;
 mod retries;
 

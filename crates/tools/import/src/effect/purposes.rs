@@ -1,0 +1,79 @@
+//! Asks about each consent purpose of a table that the workspace does not know. An opt-out of a
+//! mistaken purpose would leave the real one granted.
+
+use acquaint_api::Service;
+use acquaint_api::profiles::ConsentPurposesQuery;
+use acquaint_profile::{BUILTIN_PURPOSES, same_purpose, unknown_purpose};
+
+use crate::error::Error;
+use crate::file::File;
+use crate::proposal::{MappedColumn, Question};
+use crate::warnings::Warnings;
+
+/// The known purposes that a question offers as choices. `--map` can name any other.
+const CHOICES_MAX: usize = 16;
+
+impl File {
+    /// Adds a question for each unknown purpose. Without a proposal, the first one is an error.
+    pub(super) async fn check_purposes(&mut self, service: &impl Service) -> Result<(), Error> {
+        let mut named = self.lines.purposes();
+        let new = self.settings.new_purposes.iter().map(String::as_str);
+        let certain = Vec::from_iter(new.chain(BUILTIN_PURPOSES));
+        named.retain(|(_, purpose)| !certain.iter().any(|one| same_purpose(one, purpose)));
+        for (column, purpose) in named {
+            let query = ConsentPurposesQuery { check: Some(purpose.clone()) };
+            if service.consent_purposes(&query).await.is_ok() {
+                continue;
+            }
+            let known = known_purposes(service, &self.warnings).await;
+            let origin = column.as_ref().map(|key| format!("`{key}`: ")).unwrap_or_default();
+            let reason = origin + &unknown_purpose(&purpose, &known);
+            let Some(proposal) = &mut self.proposal else {
+                let advice = format!("if it is a new one, add --new-purpose '{purpose}'");
+                return Err(Error::Invalid(format!("{reason}; {advice}")));
+            };
+            let column = proposal.columns.iter().find(|one| Some(&one.key) == column.as_ref());
+            proposal.questions.push(question(reason, column, &purpose, &known));
+        }
+        Ok(())
+    }
+}
+
+/// The purposes of the workspace, or the built-in ones if they cannot be read.
+async fn known_purposes(service: &impl Service, warnings: &Warnings) -> Vec<String> {
+    match service.consent_purposes(&ConsentPurposesQuery::default()).await {
+        Ok(body) => body.purposes,
+        Err(error) => {
+            warnings.add(&format!("cannot read the consents of the workspace: {error}"));
+            BUILTIN_PURPOSES.map(str::to_owned).into()
+        }
+    }
+}
+
+fn question(
+    reason: String,
+    column: Option<&MappedColumn>,
+    purpose: &str,
+    known: &[String],
+) -> Question {
+    let mut question = Question::new(reason);
+    if let Some(MappedColumn { key, target, .. }) = column {
+        for other in known.iter().take(CHOICES_MAX) {
+            let flag = ("--map", format!("{key}={}", with_purpose(target, purpose, other)));
+            question = question.or(format!("it is about {other}"), [flag]);
+        }
+        question = question.or("leave the column out", [("--map", format!("{key}=-"))]);
+    }
+    question.or(format!("`{purpose}` is a new purpose"), [("--new-purpose", purpose.to_owned())])
+}
+
+/// A target such as `optout.a,b:each`, with another purpose in the place of one.
+fn with_purpose(target: &str, old: &str, new: &str) -> String {
+    let (root, rest) = target.split_once('.').unwrap_or((target, ""));
+    let (list, kind) = rest.split_at(rest.rfind(':').unwrap_or(rest.len()));
+    if list == old {
+        return format!("{root}.{new}{kind}");
+    }
+    let list = list.split(',').map(|one| if one.trim() == old { new } else { one });
+    format!("{root}.{}{kind}", Vec::from_iter(list).join(","))
+}
