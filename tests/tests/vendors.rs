@@ -34,7 +34,7 @@ fn run(script: &str, arguments: &[&str]) {
 async fn the_customer_arrives(script: &str, arguments: &[&str]) {
     let server = Server::start(&ServerOptions::default()).await;
     run(script, &[&[server.url("").as_str()], arguments].concat());
-    let (_, ada) = server.get("/v1/profiles/loyalty_id:K-1").await;
+    let (_, ada) = server.get("/v1/profiles/loyalty_id:K-1?proof=false").await;
     let kinds = json!({"alias": 1, "group": 1, "identify": 1, "page": 1, "track": 96});
     assert_eq!(ada["kinds"], kinds, "{arguments:?}: {ada}");
     assert_eq!(ada["traits"], json!({"email": "ada@example.com"}));

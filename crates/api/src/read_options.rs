@@ -14,4 +14,7 @@ pub struct ReadOptions {
     pub max_staleness_ms: Option<u64>,
     /// The purpose of the read, such as `support`. By default that of the token.
     pub purpose: Option<String>,
+    /// Whether a key needs proof. `Some(false)` gives it the data of a customer whom only a page
+    /// connects with it. By default it needs one, unless the workspace trusts its pages.
+    pub proof: Option<bool>,
 }

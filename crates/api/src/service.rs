@@ -475,7 +475,7 @@ pub trait Service: Send + Sync {
         /// Accepts new messages of a suppressed person again.
         fn lift_suppression(&self, id: &str) -> ErasureBody else "lift a suppression";
 
-        /// Declares the profiles that claim an address of an erased person to be other people.
+        /// Declares the profiles that a page connects with an erased person to be other people.
         fn dismiss_claimants(&self, id: &str) -> ErasureBody else "dismiss claimants";
 
         /// Returns the effect that a fact would have, with the consents that it would change.

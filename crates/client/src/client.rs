@@ -253,6 +253,7 @@ pub(crate) fn parameters(at: &ReadOptions) -> Vec<(&'static str, String)> {
         ("after", at.after.as_ref().map(ToString::to_string)),
         ("max_staleness", at.max_staleness_ms.map(|limit| limit.to_string())),
         ("purpose", at.purpose.clone()),
+        ("proof", at.proof.map(|proof| proof.to_string())),
     ];
     given.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }

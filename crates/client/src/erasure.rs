@@ -41,7 +41,7 @@ impl Client {
         self.read(self.authorized(Method::DELETE, &["v1", "erasures", id, "suppression"])).await
     }
 
-    /// Declares the profiles that claim an address of an erased person to be other people.
+    /// Declares the profiles that a page connects with an erased person to be other people.
     pub async fn dismiss_claimants(&self, id: &str) -> Result<ErasureBody, ClientError> {
         self.read(self.authorized(Method::DELETE, &["v1", "erasures", id, "claimants"])).await
     }

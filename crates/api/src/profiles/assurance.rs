@@ -34,9 +34,12 @@ pub struct Assurance {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = KeyLink, required = false)]
     pub link: Option<KeyLink>,
-    /// Whether a demand for proof has limited the response to the messages under the key itself.
+    /// Whether the key only claims a customer, so that the response has only its own messages.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub own_messages_only: bool,
+    /// The ids of up to 32 profiles that only a page connects with this one. Their data is left out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claims: Vec<String>,
 }
 
 /// Preferences, with the members that [`PreferencesBody`] lacks.
@@ -80,7 +83,7 @@ pub struct PreferencesQuery {
     pub segments: bool,
     /// The computed traits to add, by name. An empty list stands for all.
     pub computed: Option<Vec<String>>,
-    /// Whether a key that is only claimed gives nothing but its own messages.
+    /// Whether to demand proof, whatever `at.proof` says. `false` leaves the choice to that.
     pub proof: bool,
     /// The options of every read.
     pub at: ReadOptions,

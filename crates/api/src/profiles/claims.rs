@@ -44,13 +44,15 @@ impl<'de> Deserialize<'de> for ClaimedProfileBody {
             link: Option<KeyLink>,
             #[serde(default)]
             own_messages_only: bool,
+            #[serde(default)]
+            claims: Vec<String>,
         }
 
         let json = Box::<RawValue>::deserialize(deserializer)?;
-        let Claims { claimed_by, time_zone, valid_until, link, own_messages_only } =
+        let Claims { claimed_by, time_zone, valid_until, link, own_messages_only, claims } =
             serde_json::from_str(json.get()).map_err(D::Error::custom)?;
         let profile = serde_json::from_str(json.get()).map_err(D::Error::custom)?;
-        let assurance = Assurance { valid_until, link, own_messages_only };
+        let assurance = Assurance { valid_until, link, own_messages_only, claims };
         Ok(Self { profile, claimed_by, time_zone, assurance })
     }
 }

@@ -37,6 +37,9 @@ pub struct LookupRequest {
     /// The purpose of the read. It can also be a parameter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
+    /// Whether a key needs proof. It can also be a parameter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<bool>,
 }
 
 /// The result of a batch lookup.

@@ -9,6 +9,7 @@ use acquaint_profile::WorkspaceId;
 
 use crate::Error;
 use crate::scope::Scope;
+use crate::workspace::Workspace;
 
 /// The start of the source of a caller with an OAuth token.
 pub const ISSUED_PREFIX: &str = "oauth:";
@@ -33,6 +34,8 @@ pub struct Caller {
     pub reason: String,
     /// The limit of a token for one customer. All other members are those of its parent, or less.
     pub confinement: Option<Arc<Confinement>>,
+    /// The parameter `proof` of the request. Without it, the workspace decides about claims.
+    pub proof: Option<bool>,
 }
 
 /// The limit of a token for one customer.
@@ -90,16 +93,37 @@ impl Caller {
         !self.scopes.contains(&Scope::ProfilesRead) && self.scopes.contains(&Scope::ProfilesMasked)
     }
 
-    /// Whether a key that is only claimed gives this caller nothing but its own messages.
+    /// Whether the token or the request demands proof, as one does whose keys come from visitors.
+    /// It sees no links between identifiers.
     pub fn demands_proof(&self) -> bool {
-        self.scopes.contains(&Scope::ProfilesProved)
+        self.proof == Some(true) || self.scopes.contains(&Scope::ProfilesProved)
     }
 
-    /// The same caller with or without this demand. It never gains the right to read by it.
-    pub fn set_demand(&mut self, demands_proof: bool) {
-        if demands_proof && self.may(Scope::ProfilesRead) {
-            Arc::make_mut(&mut self.scopes).insert(Scope::ProfilesProved);
-        } else if self.demands_proof() {
+    /// Whether a key gives this caller the data of a customer whom only a page connects with it.
+    pub fn follows_claims(&self, workspace: &Workspace) -> bool {
+        !self.demands_proof()
+            && !self.is_confined()
+            && (self.proof == Some(false) || workspace.trusts_pages)
+    }
+
+    /// The caller of a read with the parameter `proof`. Fails if its token cannot follow claims.
+    pub fn with_proof(self, proof: Option<bool>) -> Result<Self, Error> {
+        let reason = match proof {
+            None => return Ok(self),
+            Some(false) if self.proof == Some(true) => "the request also demands proof",
+            Some(false) if self.is_confined() => "the token is for one customer",
+            Some(false) if self.scopes.contains(&Scope::ProfilesProved) => {
+                "the token has the scope `profiles:proved`"
+            }
+            Some(_) => return Ok(Self { proof, ..self }),
+        };
+        Err(Error::refused(ErrorCode::Forbidden, format!("cannot follow claims: {reason}")))
+    }
+
+    /// Lets the caller see whole profiles, for a use case that is no read of a customer.
+    pub fn drop_proof(&mut self) {
+        self.proof = Some(false);
+        if self.demands_proof() {
             Arc::make_mut(&mut self.scopes).remove(&Scope::ProfilesProved);
         }
     }

@@ -17,7 +17,7 @@ pub enum Scope {
     /// every other response, too.
     #[serde(rename = "profiles:masked")]
     ProfilesMasked,
-    /// Look up profiles, and always demand proof: a key that is only claimed gives nothing but
+    /// Look up profiles, and never follow a claim: a key that is only claimed gives nothing but
     /// its own messages. This also holds beside the two scopes above.
     #[serde(rename = "profiles:proved")]
     ProfilesProved,

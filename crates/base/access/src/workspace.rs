@@ -67,6 +67,8 @@ pub struct Workspace {
     pub identity_secrets: Vec<LoginSecret>,
     /// The ids of the public write keys, including revoked ones.
     pub public_sources: BTreeSet<String>,
+    /// Whether reads, subject access and erasure follow the links that only its pages have sent.
+    pub trusts_pages: bool,
     /// The sources whose orders count.
     pub order_sources: OrderSources,
     /// The rules for stories.
@@ -119,6 +121,7 @@ impl Workspace {
             identity_group: GroupId::Identity(row.identity_group),
             identity_secrets,
             public_sources: BTreeSet::new(),
+            trusts_pages: false,
             order_sources: row.order_sources,
             quotas,
             privacy,

@@ -62,6 +62,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         return Ok(Exit::Success);
     }
     terminal::print(&fitted(&profile_text(&found.profile)))?;
+    for id in &found.assurance.claims {
+        let id = terminal::printable(id);
+        let hint = "only a page connects it with the key; --follow-claims includes it";
+        terminal::print(&format!("left out {id}: {hint}\n"))?;
+    }
     for id in &found.claimed_by {
         terminal::print(&format!("also claimed, without proof, by {}\n", terminal::printable(id)))?;
     }

@@ -21,6 +21,9 @@ pub(crate) struct ReadArguments {
     /// of the token
     #[arg(long, help_heading = "Privacy", value_name = "PURPOSE")]
     purpose: Option<String>,
+    /// Also show the data of a customer whom only a page connects with the key
+    #[arg(long, help_heading = "Privacy")]
+    follow_claims: bool,
 }
 
 impl From<ReadArguments> for ReadOptions {
@@ -30,6 +33,7 @@ impl From<ReadArguments> for ReadOptions {
             after: arguments.after,
             max_staleness_ms: arguments.max_staleness_ms,
             purpose: arguments.purpose,
+            proof: arguments.follow_claims.then_some(false),
         }
     }
 }

@@ -33,7 +33,7 @@ class BatchCalls:
         scope: str | Iterable[str] | None = None,
         after: str | None = None,
         purpose: str | None = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> LookupBody:
         """The `profile` or the `error` of each key. `topic` and `scope` select preferences."""
         if isinstance(keys, str):
@@ -53,7 +53,7 @@ class BatchCalls:
         answers: list[LookupAnswer] = []
         for start in range(0, len(wanted), size):
             body = {"keys": wanted[start : start + size], **options}
-            found = self._request("POST", "/v1/profiles/lookup", {"proof": proof or None}, body)
+            found = self._request("POST", "/v1/profiles/lookup", {"proof": proof}, body)
             answers += found["answers"]
         return {"answers": answers}
 

@@ -72,7 +72,8 @@ class Client(
     - `cache_bytes` limits the responses that are kept with their `ETag`. Each read asks the node,
       which sends no body if the kept one is current.
 
-    A read with `proof=True` shows nothing of a customer to a key that only claims to be theirs.
+    A key that only a page connects with a customer reads only its own messages. `proof=False`
+    follows such claims, and `proof=True` also hides the ids of the claimed profiles.
     """
 
     def __init__(
@@ -117,7 +118,7 @@ class Client(
         purpose: Optional[str] = None,
         *,
         as_of: Optional[Time] = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> ProfileBody:
         """The profile of the customer with an identifier such as `email:ada@example.com`.
 
@@ -129,7 +130,7 @@ class Client(
             "interactions": interactions or None,
             "after": after,
             "purpose": purpose,
-            "proof": proof or None,
+            "proof": proof,
         }
         return cast(ProfileBody, self._request("GET", _profile(key), query))
 
@@ -141,11 +142,11 @@ class Client(
         to: Optional[Time] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> TraitHistoryBody:
         """The values that a trait has had, latest first."""
         path = _profile(key, "traits", name, "history")
-        query = {"to": moment(to), "after": after, "purpose": purpose, "proof": proof or None}
+        query = {"to": moment(to), "after": after, "purpose": purpose, "proof": proof}
         return cast(TraitHistoryBody, self._request("GET", path, query))
 
     def context(
@@ -160,7 +161,7 @@ class Client(
         after: Optional[str] = None,
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> ContextBody:
         """The facts that matter in a conversation, in at most `budget` tokens.
 
@@ -173,7 +174,7 @@ class Client(
             "topic": topic,
             "since": since,
             "purpose": purpose,
-            "proof": proof or None,
+            "proof": proof,
             "format": format,
             "after": after,
         }
@@ -204,7 +205,7 @@ class Client(
         complete: bool = False,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> SearchBody:
         """The customers that match a query, best first. `page` is the `next` of a response."""
         parameters = {
@@ -216,7 +217,7 @@ class Client(
             "complete": complete or None,
             "after": after,
             "purpose": purpose,
-            "proof": proof or None,
+            "proof": proof,
         }
         return cast(SearchBody, self._request("GET", "/v1/search", parameters))
 
@@ -235,7 +236,7 @@ class Client(
         q: Optional[str] = None,
         changes: bool = False,
         tally: bool = False,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> TimelinePage:
         """The interactions, latest first. `page` is the `next` of a response.
 
@@ -254,7 +255,7 @@ class Client(
             "page": page,
             "after": after,
             "purpose": purpose,
-            "proof": proof or None,
+            "proof": proof,
         }
         return cast(TimelinePage, self._request("GET", _profile(key, "timeline"), query))
 
@@ -271,11 +272,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> OrdersPage:
         """The orders with products, parcels and steps, latest change first."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally), proof=proof or None)
+        query.update(_period(from_, to, tally), proof=proof)
         return cast(OrdersPage, self._request("GET", _profile(key, "orders"), query))
 
     def matters(
@@ -291,11 +292,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> MattersPage:
         """The promises, tickets and feedback. `state` is `open`, `overdue` or `closed`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally), proof=proof or None)
+        query.update(_period(from_, to, tally), proof=proof)
         return cast(MattersPage, self._request("GET", _profile(key, "matters"), query))
 
     def conversations(
@@ -311,11 +312,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> ConversationsPage:
         """The conversations with their last words, latest first. `state` is `open` or `ended`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally), proof=proof or None)
+        query.update(_period(from_, to, tally), proof=proof)
         return cast(ConversationsPage, self._request("GET", _profile(key, "conversations"), query))
 
     def record(

@@ -22,11 +22,11 @@ class DuplicateCalls:
         limit: int | None = None,
         after: str | None = None,
         purpose: str | None = None,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> models.MatchesBody:
         """The customers who may be the person with these traits, the most likely first."""
         body = {"traits": dict(traits), "above": above, "limit": limit}
-        query = {"after": after, "purpose": purpose, "proof": proof or None}
+        query = {"after": after, "purpose": purpose, "proof": proof}
         return cast(models.MatchesBody, self._request("POST", "/v1/match", query, body))
 
     def duplicates(self, **query: str | float | None) -> models.DuplicatesBody:

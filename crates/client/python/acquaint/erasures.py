@@ -90,7 +90,7 @@ class ErasureCalls:
         return cast(ErasureBody, self._request("DELETE", path_of("erasures", id, "suppression")))
 
     def dismiss_claimants(self, id: str) -> ErasureBody:
-        """Declares the profiles that claim an address of an erased person to be other people."""
+        """Declares the profiles that a page connects with an erased person to be other people."""
         return cast(ErasureBody, self._request("DELETE", path_of("erasures", id, "claimants")))
 
     def retention(self) -> RetentionBody:

@@ -25,7 +25,7 @@ class PreferenceCalls:
         purpose: str | None = None,
         segments: bool = False,
         computed: bool | str | Iterable[str] = False,
-        proof: bool = False,
+        proof: bool | None = None,
     ) -> PreferencesBody:
         """The preferences and consents; with scopes, narrowest first, those in force there.
 
@@ -84,7 +84,7 @@ def selection(
     scope: str | Iterable[str] | None,
     segments: bool,
     computed: bool | str | Iterable[str],
-    proof: bool,
+    proof: bool | None,
     purpose: str | None,
 ) -> dict[str, Any]:
     """The parameters that decide the content of a read of preferences."""
@@ -95,5 +95,5 @@ def selection(
         "purpose": purpose,
         "segments": bool(segments) or None,
         "computed": names or None,
-        "proof": proof or None,
+        "proof": proof,
     }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use acquaint_api::ErrorCode;
 use acquaint_api::changes::{DerivedChangesBody, DerivedChangesQuery};
 use acquaint_api::experience::{CheckedComputedTrait, ComputedTraitRequest};
 use acquaint_api::profiles::{AssuredPreferences, PreferencesBody, PreferencesQuery};
+use acquaint_api::{ErrorCode, ReadOptions};
 use futures::Stream;
 use reqwest::Method;
 
@@ -33,10 +33,11 @@ impl Client {
             ("scope", query.scope.clone()),
             ("segments", query.segments.then(|| "true".to_owned())),
             ("computed", computed),
-            ("proof", query.proof.then(|| "true".to_owned())),
         ];
         let call = self.authorized(Method::GET, &["v1", "profiles", key, "preferences"]);
-        match self.read(call.query(&given).query(&parameters(&query.at))).await {
+        let proof = query.proof.then_some(true).or(query.at.proof);
+        let at = ReadOptions { proof, ..query.at.clone() };
+        match self.read(call.query(&given).query(&parameters(&at))).await {
             Err(error) if error.code() == Some(ErrorCode::ProfileNotFound) => Ok(empty(query)),
             result => result,
         }

@@ -42,7 +42,7 @@ const READS_MAX: usize = 256;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct CacheOptions {
-    /// The read of each key. Of its read options, only the purpose applies.
+    /// The read of each key. Of its read options, only `purpose` and `proof` apply.
     pub query: PreferencesQuery,
     /// The most keys in the cache; by default 10,000.
     pub max_entries: usize,

@@ -320,7 +320,7 @@ export class Client extends ExperienceCalls {
     return this.#request("DELETE", pathOf("erasures", id, "suppression"), {});
   }
 
-  /** Declares the profiles that claim an address of an erased person to be other people. */
+  /** Declares the profiles that a page connects with an erased person to be other people. */
   dismissClaimants(id: string): Promise<ErasureBody> {
     return this.#request("DELETE", pathOf("erasures", id, "claimants"), {});
   }

@@ -2189,7 +2189,7 @@ export interface components {
             id?: string | null;
             /** @description The link of the key. An unknown customer has none. */
             link?: components["schemas"]["KeyLink"];
-            /** @description Whether a demand for proof has limited the response to the messages under the key itself. */
+            /** @description Whether the key only claims a customer, so that the response has only its own messages. */
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
@@ -2299,7 +2299,7 @@ export interface components {
             orders?: {
                 [key: string]: components["schemas"]["MoneyBody"];
             } | null;
-            /** @description Whether a demand for proof has limited the response to the messages under the key itself. */
+            /** @description Whether the key only claims a customer, so that the response has only its own messages. */
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;

@@ -23,7 +23,10 @@ export interface ReadOptions {
   after?: string;
   /** The purpose of the read. */
   purpose?: string;
-  /** Whether a key that only claims to be a customer's is shown nothing of that customer. */
+  /**
+   * By default, a key that only a page connects with a customer reads only its own messages.
+   * `false` follows such claims, and `true` also hides the ids of the claimed profiles.
+   */
   proof?: boolean;
 }
 

@@ -64,6 +64,8 @@ struct Holder {
 pub struct Workspaces {
     store: Store,
     table: ArcSwap<Table>,
+    /// The names of the workspaces that trust their pages, by the file of this node.
+    trusting: Mutex<BTreeSet<String>>,
     /// Held during a reload, so that an older view never replaces a newer one.
     reloading: Mutex<()>,
     erasures: Erasures,
@@ -75,6 +77,7 @@ impl Workspaces {
         let workspaces = Self {
             store,
             table: ArcSwap::default(),
+            trusting: Mutex::default(),
             reloading: Mutex::new(()),
             erasures: Erasures::default(),
         };
@@ -90,6 +93,12 @@ impl Workspaces {
 
     pub(crate) fn reload_erasures(&self) -> Result<(), acquaint_storage::Error> {
         self.erasures.reload(&self.store)
+    }
+
+    /// Sets the names of the workspaces that trust their pages.
+    pub fn trust_pages_of(&self, names: BTreeSet<String>) -> Result<(), acquaint_storage::Error> {
+        *self.trusting.lock() = names;
+        self.reload()
     }
 
     /// Reads the rows of the registry again.
@@ -166,6 +175,7 @@ impl Workspaces {
                 workspace.namespaces = workspace.namespaces.with_vendor_ids();
             }
             workspace.public_sources = public_sources.remove(&workspace.id).unwrap_or_default();
+            workspace.trusts_pages = self.trusting.lock().contains(&workspace.name);
             workspace.retention = retentions.remove(&RetentionRow::setting(workspace.id));
             workspace.undo = undos.remove(&UndoRow::setting(workspace.id));
             workspace.opt_outs =
@@ -344,6 +354,7 @@ impl Holder {
             messages_per_second: row.messages_per_second,
             reason: String::new(),
             confinement: None,
+            proof: None,
         };
         let used_ms = AtomicI64::new(row.used_ms.unwrap_or(i64::MIN));
         Self { row, caller, used_ms }

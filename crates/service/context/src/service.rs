@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use crate::calendar::Calendar;
 use crate::candidates::{bodies, question};
 use crate::card::{Card, Room, choose, pin_what_is_open};
-use crate::facts::{Fact, claimants, facts, today};
+use crate::facts::{Fact, claimants, claims, facts, today};
 use crate::since::{Since, position};
 use crate::tokens;
 use crate::topic::{Headline, Relevance, Subject, merge};
@@ -60,7 +60,7 @@ pub async fn context_with_period<S: Service>(
     if since.is_some() && !period.is_unbounded() {
         return Err(invalid("`since` cannot be combined with `from` or `to`"));
     }
-    let ClaimedProfileBody { profile, claimed_by, time_zone, .. } =
+    let ClaimedProfileBody { profile, claimed_by, time_zone, assurance, .. } =
         match read(service, key, &query.at).await {
             Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
                 return ambiguous(service, &error, query).await;
@@ -70,6 +70,7 @@ pub async fn context_with_period<S: Service>(
     let calendar = &Calendar::new(now, time_zone.as_deref());
     let mut facts = facts(&profile, calendar);
     facts.extend(claimants(&claimed_by));
+    facts.extend(claims(&assurance));
     let as_of = position(&facts).to_string();
     let replaced = since.as_ref().map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
     facts.push(today(calendar));

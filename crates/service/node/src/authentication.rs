@@ -62,6 +62,7 @@ impl Node {
             messages_per_second: 0,
             reason: String::new(),
             confinement: None,
+            proof: None,
         })
     }
 
@@ -81,6 +82,7 @@ impl Node {
             messages_per_second: 0,
             reason: String::new(),
             confinement: None,
+            proof: None,
         })
     }
 }

@@ -210,6 +210,7 @@ impl Grant {
         Ok(Caller {
             scopes: Arc::new(self.scopes().collect()),
             confinement: Some(Arc::new(confinement)),
+            proof: None,
             ..parent.for_purpose(self.purpose.as_deref())?
         })
     }

@@ -114,7 +114,10 @@ impl Node {
             oauth.is_enabled().then(|| Arc::new(Issuer::new(&oauth.issuer, oauth.token_form())));
         let capacity_bytes = capacity_bytes(&config)?;
         let reloads = Mutex::new(Reloads::new(&config));
+        let trusting = config.workspaces.iter().filter(|one| one.trust_pages);
+        let trusting = trusting.map(|one| one.name.clone()).collect();
         let local = Arc::new(LocalReplica::new(config, row, replica));
+        local.workspaces().trust_pages_of(trusting)?;
         let audit = Arc::new(Audit::new(&local)?);
         let usage = Arc::new(Usage::new(&local)?);
         let query = Arc::new(Query::new(&local, &audit, &usage)?);

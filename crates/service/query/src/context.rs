@@ -29,7 +29,7 @@ use acquaint_telemetry::Trace;
 use serde::Serialize;
 
 use crate::accounts::dependencies::Dependencies;
-use crate::addressee::linked::{Linked, VoidGrants};
+use crate::addressee::narrowed::{Linked, Narrowed};
 use crate::fold::extent::{Part, certain, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};
@@ -70,8 +70,8 @@ pub struct ReadContext<'a> {
     pub(crate) disclosure: Disclosure,
     /// The vertices that have the same mask in this response.
     pub(crate) masks: RefCell<BTreeMap<String, Vec<KeyId>>>,
-    /// The vertices whose own messages a demand for proof has taken out of their profiles.
-    pub(crate) void_grants: RefCell<BTreeMap<KeyId, VoidGrants>>,
+    /// The parts of profiles that the keys of this read have reached, by their roots.
+    pub(crate) narrowed: RefCell<BTreeMap<KeyId, Narrowed>>,
     /// The rows of accounts.
     pub(crate) derived: Option<&'a DerivedRows>,
     /// The node, unless the context is that of a bare replica.
@@ -144,7 +144,7 @@ impl<'a> ReadContext<'a> {
             workspace,
             disclosure,
             masks: RefCell::default(),
-            void_grants: RefCell::default(),
+            narrowed: RefCell::default(),
             derived: None,
             local: None,
             dependencies: RefCell::default(),
@@ -280,18 +280,32 @@ impl<'a> ReadContext<'a> {
 
     /// The customer of a key, as far as the caller may reach it through this key.
     pub fn profile(&self, key: &ProfileKey) -> Result<ProfileView, Error> {
-        Ok(self.profile_of(key, self.disclosure.demands_proof())?.0)
+        if !self.disclosure.follows_claims() {
+            return Ok(self.profile_of(key)?.0);
+        }
+        let vertex = self.vertex(key)?;
+        self.whole_profile(key, vertex, self.resolve(|resolver| resolver.lookup(vertex))?)
     }
 
-    /// The same, with the link of the key if it is wanted.
-    pub(crate) fn profile_of(
-        &self,
-        key: &ProfileKey,
-        wants_link: bool,
-    ) -> Result<(ProfileView, Option<Linked>), Error> {
-        debug_assert!(wants_link || !self.disclosure.demands_proof());
+    /// The same, with the link of the key.
+    pub(crate) fn profile_of(&self, key: &ProfileKey) -> Result<(ProfileView, Linked), Error> {
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
+            Lookup::Shared { profile, .. } if self.shows_shared(vertex)? => {
+                self.shared_alone(vertex, profile)
+            }
+            found => self.reached(vertex, self.whole_profile(key, vertex, found)?),
+        }
+    }
+
+    /// The profile that the resolver has found for a key, with all claims.
+    pub(crate) fn whole_profile(
+        &self,
+        key: &ProfileKey,
+        vertex: KeyId,
+        found: Lookup,
+    ) -> Result<ProfileView, Error> {
+        match found {
             Lookup::Profile(mut profile) => {
                 if self.disclosure.is_confined() {
                     self.check_proof(vertex, &profile)?;
@@ -299,18 +313,12 @@ impl<'a> ReadContext<'a> {
                 }
                 let id = self.noted(profile.canonical);
                 Trace::current().count_profile(|| render::profile_id(id));
-                if !wants_link {
-                    return Ok((profile, None));
-                }
-                self.reached(vertex, profile).map(|(view, linked)| (view, Some(linked)))
+                Ok(profile)
             }
             Lookup::Unknown => {
                 Err(Error::refused(ErrorCode::ProfileNotFound, format!("{key} is unknown")))
             }
-            Lookup::Shared { profile, sides, sharers, more } => {
-                if let Some((view, linked)) = self.shared_alone(vertex, profile)? {
-                    return Ok((view, Some(linked)));
-                }
+            Lookup::Shared { sides, sharers, more, .. } => {
                 // A profile id once belonged to a customer, so it always leads to its successors.
                 // An identifier does not.
                 let is_ours = matches!(key, ProfileKey::Profile(_));
@@ -382,7 +390,7 @@ impl<'a> ReadContext<'a> {
     fn sum_of(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.add_up(profile, wanted)?;
         self.restore_refusals(profile, &sum.refused, &mut sum.rollup)?;
-        self.remove_void_grants(profile, &mut sum.rollup);
+        self.keep_opt_outs(profile, &mut sum.rollup);
         Ok(sum)
     }
 

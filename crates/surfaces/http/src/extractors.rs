@@ -22,7 +22,7 @@ impl<S: ScopeMarker> FromRequestParts<App> for Authorized<S> {
     }
 }
 
-/// The caller with the purpose and the demand for proof of its request.
+/// The caller with the parameters `purpose` and `proof` of its request.
 pub(crate) fn as_requested<S: ScopeMarker>(
     caller: Authorized<S>,
     request: &Parts,
@@ -30,11 +30,7 @@ pub(crate) fn as_requested<S: ScopeMarker>(
     let parameter = |name| extract::parameter(request.uri.query()?, name);
     let caller = caller.for_purpose(parameter(PURPOSE).as_deref())?;
     // The parameters of the read refuse any other value than `true` and `false`.
-    Ok(if parameter(PROOF).is_some_and(|one| one == "true") {
-        caller.demanding_proof()
-    } else {
-        caller
-    })
+    Ok(caller.with_proof(parameter(PROOF).and_then(|one| one.parse().ok()))?)
 }
 
 impl FromRequestParts<App> for ClusterAccess {

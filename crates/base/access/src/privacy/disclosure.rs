@@ -22,7 +22,9 @@ pub struct Disclosure {
     pub(super) is_masked: bool,
     /// Whether the reader may see one customer only.
     is_confined: bool,
-    /// Whether a key that is only claimed gives nothing but its own messages.
+    /// Whether a key gives only the part of its profile that it reaches without a claim.
+    stops_at_claims: bool,
+    /// Whether the reader has demanded that, and so sees no links.
     demands_proof: bool,
 }
 
@@ -42,7 +44,12 @@ impl Disclosure {
         self.is_confined
     }
 
-    /// Whether a key that is only claimed gives nothing but its own messages.
+    /// Whether a key gives the data of a customer whom only a page connects with it.
+    pub fn follows_claims(&self) -> bool {
+        !self.stops_at_claims
+    }
+
+    /// Whether the token or the request demands proof.
     pub fn demands_proof(&self) -> bool {
         self.demands_proof
     }
@@ -74,6 +81,7 @@ impl Disclosure {
             purpose,
             is_masked: caller.is_masked(),
             is_confined: caller.is_confined(),
+            stops_at_claims: !caller.follows_claims(workspace),
             demands_proof: caller.demands_proof(),
         })
     }
@@ -102,7 +110,9 @@ impl Disclosure {
     /// A number that distinguishes it from all others in the workspace. 0 is everything.
     pub fn id(&self) -> u64 {
         let purpose = self.purpose.as_ref().map_or(0, |purpose| purpose.id);
-        let limits = (u64::from(self.is_confined) << 63) | (u64::from(self.demands_proof) << 62);
+        let limits = (u64::from(self.is_confined) << 63)
+            | (u64::from(self.demands_proof) << 62)
+            | (u64::from(self.stops_at_claims) << 61);
         ((purpose << 1) | u64::from(self.is_masked)) ^ limits
     }
 

@@ -43,6 +43,9 @@ pub struct WorkspaceConfig {
     /// Whether `properties.email` of an event identifies its customer.
     #[serde(default)]
     pub email_in_properties: bool,
+    /// Whether reads, subject access and erasure follow the links that only a page has sent.
+    #[serde(default)]
+    pub trust_pages: bool,
     /// Additional namespaces. They cannot change after the workspace is created.
     #[serde(default, rename = "namespace")]
     pub namespaces: Vec<NamespaceConfig>,

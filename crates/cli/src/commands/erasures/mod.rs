@@ -67,7 +67,7 @@ enum Action {
         #[arg(value_parser = id)]
         id: String,
     },
-    /// Declare the profiles that claim an address of the person to be other people
+    /// Declare the profiles that a page connects with the person to be other people
     Dismiss {
         /// Id of the erasure
         #[arg(value_parser = id)]

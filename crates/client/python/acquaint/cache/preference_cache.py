@@ -61,7 +61,7 @@ class PreferenceCache:
         computed: bool | str | Iterable[str] = False,
         topic: str | Iterable[str] | None = None,
         scope: str | Iterable[str] | None = None,
-        proof: bool = False,
+        proof: bool | None = None,
         purpose: str | None = None,
         max_entries: int = 10_000,
         max_staleness: float = 5.0,

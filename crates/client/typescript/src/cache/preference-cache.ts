@@ -65,9 +65,8 @@ export class PreferenceCache<S extends Segments = Segments, C extends Computed =
       throw new RangeError("invalid deadline: expected from 0 to 2,147,483,647 milliseconds");
     }
     this.#deadline = deadline;
-    const { topic, scope, purpose } = options;
+    const { topic, scope, purpose, proof } = options;
     const [segments, computed] = [selected(options.segments), selected(options.computed)];
-    const proof = selected(options.proof);
     this.#query = { topic, scope, purpose, segments, computed, proof };
     const parts = { ...(segments && { segments: [] }), ...(computed && { computed: {} }) };
     this.#empty = { preferences: [], consents: [], defaults: {}, pending: false, ...parts };

@@ -175,7 +175,7 @@ impl TryFrom<ReadOptions> for ReadGuarantee {
     type Error = Error;
 
     fn try_from(options: ReadOptions) -> Result<Self, Error> {
-        let ReadOptions { consistency, after, max_staleness_ms, purpose: _ } = options;
+        let ReadOptions { consistency, after, max_staleness_ms, .. } = options;
         let level = Consistency::of(consistency, after.is_some(), max_staleness_ms.is_some());
         let consistency =
             level.map_err(|error| Error::refused(ErrorCode::InvalidRequest, error.to_string()))?;

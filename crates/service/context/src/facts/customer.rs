@@ -1,6 +1,6 @@
 //! The identity, the value and the traits of a customer.
 
-use acquaint_api::profiles::{ProfileBody, TraitBody};
+use acquaint_api::profiles::{Assurance, ProfileBody, TraitBody};
 use acquaint_api::story::NOT_IN_TOTALS_NOTE;
 
 use super::line::SENDER_NAME;
@@ -107,6 +107,22 @@ pub(crate) fn claimants(ids: &[String]) -> Option<Fact> {
          customer to log in"
     );
     (!ids.is_empty()).then(|| Fact::new(Section::Customer, text).weighing(500))
+}
+
+/// The profiles that only a page connects with the key, without their ids for the same reason.
+pub(crate) fn claims(assurance: &Assurance) -> Option<Fact> {
+    let text = match assurance.claims.len() {
+        _ if assurance.own_messages_only => {
+            "records may be missing: nothing proves whose key this is; ask the customer to log in"
+                .to_owned()
+        }
+        0 => return None,
+        count => format!(
+            "records may be missing: only a page connects this customer with {}",
+            counted(count as u64, "other profile")
+        ),
+    };
+    Some(Fact::new(Section::Customer, text).weighing(500))
 }
 
 fn seen(profile: &ProfileBody, calendar: &Calendar) -> Option<Fact> {

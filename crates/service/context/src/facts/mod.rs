@@ -21,7 +21,7 @@ use crate::calendar::Calendar;
 
 pub(crate) use accounts::open_matters as open_matters_of_others;
 pub use customer::name;
-pub(crate) use customer::{claimants, today};
+pub(crate) use customer::{claimants, claims, today};
 pub(crate) use fact::{Fact, Found, Origin, Rank};
 pub(crate) use orders::{PRODUCTS_MAX, named as order_fact};
 pub(crate) use passages::{change_text as change_line, passage_fact};

@@ -29,6 +29,7 @@ fn workspace() -> Workspace {
         identity_group: GroupId::Identity(0),
         identity_secrets: Vec::new(),
         public_sources: Default::default(),
+        trusts_pages: false,
         order_sources: OrderSources::default(),
         story: Default::default(),
         consent_purposes: Default::default(),

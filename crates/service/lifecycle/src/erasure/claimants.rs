@@ -1,4 +1,4 @@
-//! The profiles that claim an address of an erased person.
+//! The profiles that only a page connects with an erased person.
 //!
 //! A page can have given the person's address to their login, and a connector their mails to the
 //! address alone. But a stranger can make the same claim, so such a profile is not erased with the
@@ -17,7 +17,7 @@ use acquaint_storage::row::Claimants;
 use super::{CHANGE_ATTEMPTS, check_id, without_reason};
 use crate::{Lifecycle, rows};
 
-const DISMISSED: &str = "An operator has declared other profiles that claim an address of the person to be other people. They are not erased.";
+const DISMISSED: &str = "An operator has declared the profiles that only a page connects with the person to be other people. They are not erased.";
 
 /// The exceptions of a preview or a receipt.
 pub(super) fn exceptions(claimants: &Claimants) -> impl Iterator<Item = String> {
@@ -25,7 +25,7 @@ pub(super) fn exceptions(claimants: &Claimants) -> impl Iterator<Item = String> 
     ids.extend(claimants.has_more.then(|| "and more".to_owned()));
     let open = claimants.are_open().then(|| {
         format!(
-            "Other profiles claim an address of the person without proof, and are left out: {}. Erase those that are the person, by their profile ids. The receipt stays open until all are erased, or dismissed with `acquaint erasures dismiss`.",
+            "Only a page connects other profiles with the person, without proof, and they are left out: {}. Erase those that are the person, by their profile ids. The receipt stays open until all are erased, or dismissed with `acquaint erasures dismiss`.",
             ids.join(", ")
         )
     });

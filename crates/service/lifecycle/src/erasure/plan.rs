@@ -3,6 +3,7 @@
 //!
 //! - An identifier that has other owners on other days is shared. So is a device on which another
 //!   customer was seen, unless the request names it.
+//! - No claim is followed. The profiles that it would add are named.
 //! - Only a server or the request can cause a suppression, so a page cannot block a stranger.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +17,7 @@ use acquaint_identity::{
     Day, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue, Scope, Trust,
 };
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
-use acquaint_query::ReadContext;
+use acquaint_query::{Reach, ReadContext};
 use acquaint_storage::row::{
     Claimants, ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
     OwnIdentifier,
@@ -43,7 +44,7 @@ pub(crate) struct Person {
     pub(crate) time: Timestamp,
     /// Whether the plan can lack revoked messages, which only the final one has all of.
     pub(super) lacks_revoked: bool,
-    /// The other profiles that claim an address of the person.
+    /// The other profiles that only a page connects with the person.
     pub(super) claimants: Claimants,
     /// The vertices that the profiles hold on all days, with their identifiers.
     held: BTreeMap<KeyId, Vec<IdentifierId>>,
@@ -55,14 +56,14 @@ impl Person {
         let (mut person, mut requested) = (Self::new(), BTreeSet::new());
         for key in keys {
             requested.insert(context.vertex(key)?);
-            match (context.profile(key), key) {
+            match (context.subject(key), key) {
                 (Err(error), ProfileKey::Identifier { namespace, value })
                     if error.code() == ErrorCode::ProfileNotFound =>
                 {
                     person.add_unknown(context, namespace, value)?;
                     person.unknown.push(key.to_string());
                 }
-                (profile, _) => person.add(context, &profile?)?,
+                (reach, _) => person.add(context, &reach?)?,
             }
         }
         let Person { claimants, plan, .. } = &mut person;
@@ -80,9 +81,10 @@ impl Person {
             if let Some(vertex) = rows::vertex_of(context, *id)?
                 && let Lookup::Profile(profile) =
                     context.resolve(|resolver| resolver.lookup(vertex))?
-                && profile.canonical.0 == id.0
+                && let reach = context.subject_at(vertex, profile)?
+                && reach.view.canonical.0 == id.0
             {
-                person.add(context, &profile)?;
+                person.add(context, &reach)?;
             }
         }
         person.find_own(context, &BTreeSet::new())?;
@@ -128,9 +130,10 @@ impl Person {
         Ok(())
     }
 
-    /// Adds the member rows of a profile. Its view can be truncated.
-    fn add(&mut self, context: &ReadContext<'_>, profile: &ProfileView) -> Result<(), Error> {
-        let row = context.rows().get(&RowKey::Profile { root: profile.root })?;
+    /// Adds the member rows that a key reaches. Its view can be truncated.
+    fn add(&mut self, context: &ReadContext<'_>, reach: &Reach) -> Result<(), Error> {
+        let profile = &reach.view;
+        let row = context.rows().get(&RowKey::Profile { root: reach.stored_root() })?;
         let (Some(RowValue::Profile(row)), false) = (row, profile.pending) else {
             let message = "identity is still resolving the profile: repeat the request".to_owned();
             return Err(Error::Unavailable { message });
@@ -140,8 +143,10 @@ impl Person {
         }
         self.add_refusals(context, profile)?;
         let claimants = context.claimants(profile, |_| true, CLAIMS_MAX)?;
-        self.claimants.open.extend(claimants.ids.iter().map(|id| IdentifierId(id.0)));
-        self.claimants.has_more |= claimants.has_more;
+        for named in [&claimants, &reach.claims] {
+            self.claimants.open.extend(named.ids.iter().map(|id| IdentifierId(id.0)));
+            self.claimants.has_more |= named.has_more;
+        }
         for holder in &row.vertices {
             let of_holder = rows::vertex_row(context, *holder)?
                 .and_then(|row| row.holders.get(holder).cloned());
@@ -151,7 +156,11 @@ impl Person {
                     return Ok(());
                 };
                 let (anchor, rank) = (IdentifierId(id.0), row.rank.0);
-                let strand = (strand.0 != [0; 16]).then_some(StrandId(strand.0));
+                let strand = (strand.0 != [0; 16]).then_some(strand);
+                if !reach.has(vertex, strand) {
+                    return Ok(());
+                }
+                let strand = strand.map(|strand| StrandId(strand.0));
                 let own_scope =
                     of_holder.as_ref().filter(|_| vertex == *holder && strand.is_none());
                 let scope = own_scope.unwrap_or(&row.scope).clone();

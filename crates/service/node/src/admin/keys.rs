@@ -212,6 +212,7 @@ impl Node {
             messages_per_second: 0,
             reason: "all tokens are lost".to_owned(),
             confinement: None,
+            proof: None,
         };
         let request = unrestricted_token("recovery", Some(RECOVERY_VALID_SECONDS));
         self.create_key(&caller, &request).await

@@ -88,6 +88,7 @@ fn default_workspace() -> WorkspaceConfig {
         region: Region::default().to_string(),
         login_addresses: None,
         email_in_properties: false,
+        trust_pages: false,
         namespaces: Vec::new(),
         identity_rules: None,
         privacy: None,

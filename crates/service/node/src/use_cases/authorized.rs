@@ -35,20 +35,19 @@ impl<S: ScopeMarker> Authorized<S> {
             caller.require_unconfined()?;
         }
         caller.require(S::SCOPE)?;
-        // An erasure or an export must reach the whole customer of a key.
+        // Facts, exports and the audit log are about whole profiles.
         if !matches!(S::SCOPE, Scope::ProfilesRead | Scope::Ingest) {
-            caller.set_demand(false);
+            caller.drop_proof();
         }
         Ok(Self { node: Arc::clone(node), caller, scope: PhantomData })
     }
 
-    /// The same caller for a request that demands proof. Only reads of profiles can.
-    #[must_use]
-    pub fn demanding_proof(mut self) -> Self {
-        if S::SCOPE == Scope::ProfilesRead {
-            self.caller.set_demand(true);
+    /// The same caller with the parameter `proof` of its request. Only reads of profiles have one.
+    pub fn with_proof(self, proof: Option<bool>) -> Result<Self, AccessError> {
+        if S::SCOPE != Scope::ProfilesRead {
+            return Ok(self);
         }
-        self
+        Ok(Self { caller: self.caller.with_proof(proof)?, ..self })
     }
 }
 

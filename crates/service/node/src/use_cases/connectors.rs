@@ -201,6 +201,7 @@ impl ConnectorAccess {
             messages_per_second: self.listening.connector.config.messages_per_second,
             reason: String::new(),
             confinement: None,
+            proof: None,
         }
     }
 

@@ -26,7 +26,7 @@ impl Authorized<Erase> {
         erasures(query: &ErasuresQuery) -> ErasuresBody = lifecycle.erasures;
         /// Accepts new messages of an erased person.
         lift_suppression(id: &str) -> ErasureBody = lifecycle.lift_suppression;
-        /// Declares the profiles that claim an address of an erased person to be other people.
+        /// Declares the profiles that a page connects with an erased person to be other people.
         dismiss_claimants(id: &str) -> ErasureBody = lifecycle.dismiss_claimants;
         /// The policy of retention, with its progress.
         retention() -> RetentionBody = lifecycle.retention;

@@ -122,7 +122,8 @@ impl NodeService {
         &self,
         at: &ReadOptions,
     ) -> Result<(Authorized<S>, ReadGuarantee), Error> {
-        let reader = self.with()?.for_purpose(at.purpose.as_deref())?;
+        let reader = self.with::<S>()?.for_purpose(at.purpose.as_deref())?;
+        let reader = reader.with_proof(at.proof)?;
         Ok((reader, ReadGuarantee::try_from(at.clone())?))
     }
 
@@ -280,6 +281,7 @@ impl Service for NodeService {
     async fn profiles(&self, request: &LookupRequest) -> Result<LookupBody, ServiceError> {
         let reader = self.with::<ProfilesRead>()?;
         let reader = reader.for_purpose(request.purpose.as_deref()).map_err(Error::from)?;
+        let reader = reader.with_proof(request.proof).map_err(Error::from)?;
         let options = LookupOptions::of_many(request)?;
         let after = request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
         let at = ReadGuarantee::try_from(ReadOptions { after, ..ReadOptions::default() })?;

@@ -66,6 +66,7 @@ impl AutomaticMerges {
             messages_per_second: 0,
             reason: String::new(),
             confinement: None,
+            proof: None,
         };
         let (_, serving) = node.local.serving(workspace)?;
         let add_undone = |ends: &mut BTreeSet<KeyId>, row: FactRow| {

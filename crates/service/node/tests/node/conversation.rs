@@ -117,6 +117,12 @@ impl Pair {
     }
 }
 
+/// The disclosure of a default read.
+fn of_reader(node: &Node) -> Disclosure {
+    let caller = caller(node);
+    Disclosure::to(&caller, &node.local.workspace(caller.workspace).unwrap()).unwrap()
+}
+
 /// Whether the next lookup of the customer would find its response in the cache.
 fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> bool {
     let workspace = node.local.workspace(caller(node).workspace).unwrap();
@@ -267,7 +273,7 @@ async fn a_small_profile_takes_less_of_the_cache_than_its_json_until_it_changes(
             "traits": {"email": "ada@example.com", "firstName": "Ada"}});
         ingest(&node, &[login, order]).await;
         let computed = node.query.lookup(&caller, &key(KEY), &options).await.unwrap();
-        assert!(is_cached(&node, &Disclosure::everything(), &options));
+        assert!(is_cached(&node, &of_reader(&node), &options));
         assert_eq!(node.query.lookup(&caller, &key(KEY), &options).await.unwrap(), computed);
         assert_eq!(node.query.answers().bytes() < computed.len() as u64, is_packed);
     }
@@ -278,8 +284,8 @@ async fn a_small_profile_takes_less_of_the_cache_than_its_json_until_it_changes(
 async fn a_slow_read_does_not_replace_the_response_of_a_later_one() {
     let mut pair = Pair::open().await;
     let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
-    let (workspace, all) =
-        (node.local.workspace(caller(&node).workspace).unwrap(), Disclosure::everything());
+    let workspace = node.local.workspace(caller(&node).workspace).unwrap();
+    let all = of_reader(&node);
     let slow = ReadContext::new(&node.local, &workspace, all.clone(), None).unwrap();
     pair.track(0, "Message Sent", json!({})).await;
     pair.compare(None, &options).await;
@@ -292,7 +298,7 @@ async fn a_slow_read_does_not_replace_the_response_of_a_later_one() {
 #[tokio::test(flavor = "multi_thread")]
 async fn every_node_folds_again_after_the_messages_of_another_one() {
     let cluster = Cluster::start(2).await;
-    let (disclosure, options) = (Disclosure::everything(), LookupOptions::default());
+    let (disclosure, options) = (of_reader(&cluster.nodes[0]), LookupOptions::default());
     let strong = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
     for step in 1..=4 {
         ingest(&cluster.nodes[0], &[track(&format!("m{step}"), "u-1", "Seen")]).await;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use acquaint_identity::IdentifierId;
 
-/// The profiles that may be the same person as the profile of an address.
-#[derive(Debug, Default)]
+/// The profiles that only a page connects with a customer. They may be the same person.
+#[derive(Clone, Debug, Default)]
 pub struct Claimants {
     /// Their ids.
     pub ids: BTreeSet<IdentifierId>,

@@ -12,7 +12,8 @@ mod claims;
 mod confined;
 mod holders;
 mod link;
-pub(crate) mod linked;
+pub(crate) mod narrowed;
+mod reach;
 
 use std::sync::Arc;
 
@@ -31,6 +32,7 @@ use crate::threads::names_sharers;
 pub use claimants::Claimants;
 pub use claims::CLAIMANTS_MAX;
 pub use holders::Holders;
+pub use reach::Reach;
 
 /// A customer as the subject of a statement.
 pub struct Addressee {

@@ -23,17 +23,20 @@ pub(crate) fn graph(context: &ReadContext<'_>, key: &ProfileKey) -> Result<Graph
         return Ok(body);
     }
     let mut subgraph = context.resolve(|resolver| resolver.subgraph(&view))?;
-    if !disclosed.shows_others() {
+    let is_narrowed = context.is_narrowed(&view);
+    let is_shown = |end| !is_narrowed || view.members.iter().any(|member| member.vertex == end);
+    if is_narrowed || !disclosed.shows_others() {
         // The other ends of refused links are other customers.
         subgraph.refused.clear();
         subgraph.refused_omitted = 0;
         subgraph.vertices.retain(|vertex| vertex.scope.is_some());
-        body.withheld.push(refusals_withheld());
+        body.withheld.extend((!disclosed.shows_others()).then(refusals_withheld));
     }
     body.refusals_omitted = subgraph.refused_omitted.into();
     body.truncated = view.truncated || subgraph.unlinked;
     body.nodes = subgraph.vertices.iter().map(|one| node(context, one)).collect();
-    for (number, step) in subgraph.links.iter().enumerate() {
+    let links = subgraph.links.iter().enumerate();
+    for (number, step) in links.filter(|(_, step)| is_shown(step.from) && is_shown(step.to)) {
         let weakest = subgraph.weakest == Some(number);
         body.links.push(link_body::accepted(context, step, weakest)?);
     }

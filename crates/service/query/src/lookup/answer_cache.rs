@@ -31,7 +31,7 @@ use quick_cache::sync::Cache;
 use super::packed_json::PackedJson;
 use super::{Form, Rendered};
 use crate::accounts::dependencies::Dependencies;
-use crate::addressee::linked::Linked;
+use crate::addressee::narrowed::Linked;
 use crate::options::LookupOptions;
 
 /// The size of an entry without its content: key, footprint, and a share of the cache's tables.
@@ -93,7 +93,7 @@ pub(super) struct Plain {
 /// The result of resolving a key.
 pub(super) struct Resolved {
     pub(super) view: Arc<ProfileView>,
-    pub(super) linked: Option<Linked>,
+    pub(super) linked: Linked,
     /// The rows that both depend on.
     pub(super) identity: Footprint,
 }

@@ -6,11 +6,11 @@ mod packed_json;
 use std::sync::Arc;
 
 use acquaint_access::{Disclosed, now};
-use acquaint_api::profiles::{Assurance, ClaimedProfileBody};
+use acquaint_api::profiles::{Assurance, ClaimedProfileBody, KeyLink};
 use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
 use acquaint_error::Error;
-use acquaint_identity::ProfileView;
+use acquaint_identity::{Member, ProfileView};
 use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -104,14 +104,13 @@ fn compute(
         Content::Plain(plain) => Some(&plain.resolved),
         Content::Packed(_) => None,
     });
-    // The context must itself have narrowed a view, or it would count void grants.
-    let is_whole = |last: &&Resolved| last.linked.is_none_or(|linked| !linked.is_own_only);
-    let (view, linked) = match last_resolved.filter(is_whole) {
+    // The context must itself have narrowed a view, or it would miss opt-outs.
+    let (view, linked) = match last_resolved.filter(|last| !last.linked.is_narrowed) {
         Some(last) if context.view.reuse(&last.identity) => {
             context.note(key, last.view.canonical);
             (Arc::clone(&last.view), last.linked)
         }
-        _ => context.profile_of(key, true).map(|(view, linked)| (Arc::new(view), linked))?,
+        _ => context.profile_of(key).map(|(view, linked)| (Arc::new(view), linked))?,
     };
     let identity = context.view.footprint();
     let folded = &context.fold_parts(&view, options.parts())?;
@@ -130,9 +129,7 @@ fn compute(
     let of_members = accounts.as_ref().and_then(|read| read.valid_until);
     let ends = [folded.profile.valid_until(at), next_due, experience.valid_until, of_members];
     let valid_until = ends.into_iter().flatten().min();
-    let mut assurance = Assurance::default();
-    assurance.link = linked.map(|linked| linked.link);
-    assurance.own_messages_only = linked.is_some_and(|linked| linked.is_own_only);
+    let mut assurance = assurance(context, &view, linked.link);
     if options.states_validity() {
         // The timers of hidden data would reveal it.
         let until = match context.disclosure.restriction() {
@@ -184,6 +181,15 @@ fn compute(
     ))
 }
 
+/// The link of a key, and what its view leaves out.
+fn assurance(context: &ReadContext<'_>, view: &ProfileView, link: KeyLink) -> Assurance {
+    let mut assurance = Assurance::default();
+    assurance.link = Some(link);
+    assurance.own_messages_only = context.is_own_only(view);
+    assurance.claims = context.claims_of(view).ids.into_iter().map(render::profile_id).collect();
+    assurance
+}
+
 /// The types of a profile with their size in memory, if they are wanted and fit. The JSON measures
 /// them.
 fn typed(
@@ -214,9 +220,15 @@ fn claimants(
     key: &ProfileKey,
 ) -> Result<Claimants, Error> {
     match key {
+        // The claimants of a claimed address are the customers whom it claims.
+        _ if context.is_own_only(view) => Ok(Claimants::default()),
         ProfileKey::Identifier { namespace, .. } if context.disclosure.shows_links() => {
             // Finding the very member would take the matching key again.
-            context.claimants(view, |one| context.namespace(one.rank.0) == namespace, CLAIMANTS_MAX)
+            let is_asked = |one: &Member| context.namespace(one.rank.0) == namespace;
+            let mut found = context.claimants(view, is_asked, CLAIMANTS_MAX)?;
+            let named = context.claims_of(view);
+            found.ids.retain(|id| !named.ids.contains(id));
+            Ok(found)
         }
         _ => Ok(Claimants::default()),
     }

@@ -53,7 +53,7 @@ pub(super) fn json(
     let is_whole = turn_back(context, &parts, &mut folded.profile.rollup, at)?;
     // A refusal that is still in force was never lifted, also not by a claimed browser.
     folded.profile.rollup.consents.entries.extend(refusals);
-    context.remove_void_grants(&view, &mut folded.profile.rollup);
+    context.keep_opt_outs(&view, &mut folded.profile.rollup);
 
     let is_shown = |name: &&str| {
         Section::parse(name).is_some_and(|one| options.has(one) && disclosed.names(one).is_some())

@@ -86,6 +86,7 @@ impl ProfileJson<'_> {
             parts.push("interactions");
         }
         parts.extend(self.claimants.has_more.then_some(ClaimedProfileBody::CLAIMED_BY));
+        parts.extend(self.context.claims_of(self.view).has_more.then_some("claims"));
         // The size of a section that is not visible is not visible either.
         parts.retain(|part| {
             Section::parse(part).is_none_or(|section| self.disclosed.names(section).is_some())
@@ -102,8 +103,8 @@ impl ProfileJson<'_> {
     }
 
     fn identity<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        // The feed never names the id of a key alone, so a cache must not wait for it.
-        if !(self.options.is_preferences && self.assurance.own_messages_only) {
+        // The feed never names the id of a part, so a cache must not wait for it.
+        if !self.options.is_preferences || self.context.is_in_feed(self.view) {
             map.serialize_entry("id", &id(self.view.canonical))?;
         }
         let verbose = self.options.verbose;
@@ -254,11 +255,14 @@ impl ProfileJson<'_> {
         if let Some(zone) = self.story.as_ref().and(self.context.time_zone()) {
             map.serialize_entry("timeZone", zone)?;
         }
-        let Assurance { valid_until, link, own_messages_only, .. } = &self.assurance;
+        let Assurance { valid_until, link, own_messages_only, claims, .. } = &self.assurance;
         valid_until.iter().try_for_each(|until| map.serialize_entry("validUntil", until))?;
         link.iter().try_for_each(|link| map.serialize_entry("link", link))?;
         if *own_messages_only {
             map.serialize_entry("ownMessagesOnly", &true)?;
+        }
+        if !claims.is_empty() {
+            map.serialize_entry("claims", claims)?;
         }
         Ok(())
     }

@@ -104,7 +104,10 @@ impl ReadContext<'_> {
             }
             // The derived rows can be behind, so the stored messages decide.
             let Some(view) = self.customer(holder)? else { continue };
-            let steps = self.steps_of_things(&self.extent(&view)?)?.remove(&thing);
+            // A claim can have put the person into the profile of another.
+            let mut parts = self.extent(&view)?;
+            parts.retain(|part| !known.contains(&part.anchor));
+            let steps = self.steps_of_things(&parts)?.remove(&thing);
             days.extend(steps.into_iter().flatten().map(|(time, _)| time.day()));
         }
         Ok(days)

@@ -102,8 +102,8 @@ fn claimed(claimants: &Claimants) -> Option<String> {
     ids.extend(claimants.has_more.then(|| "and more".to_owned()));
     (!ids.is_empty()).then(|| {
         format!(
-            "An address or number of yours was entered for other profiles, without proof that they \
-             are you. Their records are left out: {}.",
+            "A page has connected you with other profiles, without proof that they are you. \
+             Their records are left out: {}.",
             ids.join(", ")
         )
     })

@@ -16,7 +16,7 @@ use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
 use acquaint_query::Part;
 use acquaint_query::astray;
 use acquaint_query::timeline::Merge;
-use acquaint_query::{Claimants, ReadContext, Steps, TimelineOptions, certain};
+use acquaint_query::{Claimants, Reach, ReadContext, Steps, TimelineOptions, certain};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{KeyRange, Order, Read, Slot, SlotMap};
@@ -45,7 +45,7 @@ pub(super) struct Person {
     pub(super) steps: Steps,
     /// The messages that no identifier leads to.
     pub(super) elsewhere: Elsewhere,
-    /// The profiles that claim an address of the person.
+    /// The profiles that only a page connects with the person.
     pub(super) claimants: Claimants,
 }
 
@@ -57,10 +57,13 @@ impl Person {
         with_inferred: bool,
     ) -> Result<Self, Error> {
         let (mut person, mut all, mut unknown) = (Self::default(), Vec::new(), None);
-        match context.profile(key) {
-            Ok(view) => {
+        match context.subject(key) {
+            Ok(Reach { view, claims, .. }) => {
                 all = context.extent(&view)?;
                 person.claimants = context.claimants(&view, |_| true, ROWS)?;
+                person.claimants.ids.extend(claims.ids);
+                person.claimants.ids.remove(&view.canonical);
+                person.claimants.has_more |= claims.has_more;
                 let certain = certain(view.clone());
                 for member in view.members.iter().filter(|one| !matches!(one.scope, Scope::Days(_)))
                 {
@@ -106,7 +109,9 @@ impl Person {
             return Ok(false);
         };
         Ok(self.view.as_ref().is_none_or(|own| {
-            own.root != found.root && own.members.iter().all(|member| member.vertex != vertex)
+            // A truncated view lacks some members of its profile.
+            let is_unlisted = own.truncated && own.root == found.root;
+            !is_unlisted && own.members.iter().all(|member| member.vertex != vertex)
         }))
     }
 

@@ -25,6 +25,8 @@ use crate::view::{
 const PLOTTED_MAX: usize = 300;
 /// The latest interactions that the profile lists.
 const LISTED_MAX: usize = 6;
+/// The identifiers that the notice about an unproved link names.
+const UNPROVED_MAX: usize = 5;
 /// The fields that narrow a timeline.
 const FILTERS: [&str; 5] = ["q", "channel", "event", "from", "to"];
 
@@ -73,6 +75,7 @@ pub(super) async fn profile(
     };
     let ClaimedProfileBody { profile, claimed_by, .. } =
         service.profile_with_claimants(key, &query).await?;
+    let unproved = unproved(service, key, &profile, &query.at).await?;
     // Together with the story, these would rest on fewer interactions.
     let names = ["measures", "stage", "emotion", "segments", "computed"];
     let query = ProfileQuery { fields: names.map(str::to_owned).into(), ..query };
@@ -87,8 +90,43 @@ pub(super) async fn profile(
     let forms = Forms { viewer, id: &profile.id };
     let purposes = statement::purposes(service, &profile).await;
     let overview = overview(&profile, &latest, &forms, &purposes, html! { (accounts) (measured) });
-    let content = html! { (statement::outcome(fields)) (claimants(&claimed_by)) (overview) };
+    let content =
+        html! { (statement::outcome(fields)) (unproved) (claimants(&claimed_by)) (overview) };
     Ok(framed(&profile, "Profile", content))
+}
+
+/// The notice that the page shows more than a read with proof does.
+async fn unproved(
+    service: &impl Service,
+    key: &str,
+    profile: &ProfileBody,
+    at: &ReadOptions,
+) -> Result<Markup, ServiceError> {
+    let query = ProfileQuery {
+        fields: vec![Section::Identifiers.as_str().to_owned()],
+        at: ReadOptions { proof: Some(true), ..at.clone() },
+        ..ProfileQuery::default()
+    };
+    let proved = service.profile_with_claimants(key, &query).await?;
+    let reached = Vec::from_iter(proved.profile.identifiers.iter().flatten());
+    let others = profile.identifiers.iter().flatten().filter(|one| {
+        !reached.iter().any(|own| own.namespace == one.namespace && own.value == one.value)
+    });
+    let others = Vec::from_iter(others.take(UNPROVED_MAX));
+    Ok(html! {
+        @if proved.assurance.own_messages_only {
+            p.notice.warn {
+                "The link is not proved: only a page connects " code { (key) } " with the rest of "
+                "this profile. It can be another person's."
+            }
+        } @else if !others.is_empty() {
+            p.notice.warn {
+                "The link is not proved: only a page connects this customer with"
+                @for one in others { " " code { (one.namespace) ":" (one.value) } }
+                ". Their data can be another person's."
+            }
+        }
+    })
 }
 
 /// The notice that the rest of this customer can be in other profiles.

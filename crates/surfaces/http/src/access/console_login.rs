@@ -43,6 +43,8 @@ impl NodeAccess {
             is_masked: caller.is_masked(),
             is_anonymous: self.is_open() && login.token.is_none(),
         };
+        // Staff see claims, marked as such. A token that demands proof still follows none.
+        caller.proof = Some(false);
         let service = NodeService::new(Arc::clone(&self.node), caller);
         Ok(Session { service, viewer })
     }

@@ -30,7 +30,7 @@ const AGE_MS: HeaderName = HeaderName::from_static("acquaint-age-ms");
 
 /// The parameter with the purpose of a read. The extractor of the caller reads it.
 pub(crate) const PURPOSE: &str = "purpose";
-/// The parameter that demands proof of a key. The extractor of the caller reads it too.
+/// The parameter that decides whether a read follows claims. The extractor of the caller reads it too.
 pub(crate) const PROOF: &str = "proof";
 /// The names of the parameters that every read supports.
 const NAMES: [&str; 5] = ["consistency", "after", "max_staleness", PURPOSE, PROOF];
@@ -54,8 +54,9 @@ pub(crate) struct ReadParameters {
     /// purpose includes, and lists the rest in `withheld`. The default is the purpose of the token.
     #[expect(dead_code, reason = "the extractor of the caller reads it")]
     purpose: Option<String>,
-    /// Whether a key needs proof. A browser that is shared, or only claimed to be a customer's,
-    /// then gives nothing but its own messages.
+    /// By default, a key that only a page connects with a customer gives only its own messages.
+    /// `false` follows such claims. `true` follows none, even in a workspace that trusts its pages,
+    /// and hides the ids of the claimed profiles.
     #[expect(dead_code, reason = "the extractor of the caller reads it")]
     proof: Option<bool>,
 }

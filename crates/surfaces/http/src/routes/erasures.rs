@@ -113,7 +113,7 @@ pub(crate) async fn lift_suppression(
     Ok(Json(caller.lift_suppression(&id).await?))
 }
 
-/// Declare the profiles that claim an address of the person to be other people.
+/// Declare the profiles that a page connects with the person to be other people.
 ///
 /// A receipt names such profiles among its exceptions, and is not completed until they are erased
 /// or dismissed.

@@ -32,7 +32,7 @@ pub(crate) async fn lookup(
     Parameters(read): Parameters<ReadParameters>,
     JsonBody(mut request): JsonBody<LookupRequest>,
 ) -> Result<Response, Failure> {
-    let caller = caller.for_purpose(request.purpose.as_deref())?;
+    let caller = caller.for_purpose(request.purpose.as_deref())?.with_proof(request.proof)?;
     let options = LookupOptions::of_many(&request)?;
     let at = read.or_after(request.after.take())?.read_at()?;
     let profiles = caller.profiles(std::mem::take(&mut request.keys), options, &at).await?;

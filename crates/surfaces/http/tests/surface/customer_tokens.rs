@@ -241,7 +241,7 @@ async fn a_claim_or_a_dictated_id_leads_to_no_other_customer() {
     surface.batch(PUBLIC, &[claim]).await;
     for key in ["email:eve@example.com", "anonymous_id:b7"] {
         assert!(
-            read(&surface, TOKEN, &format!("{key}/orders?consistency=strong"))
+            read(&surface, TOKEN, &format!("{key}/orders?consistency=strong&proof=false"))
                 .await
                 .text
                 .contains("C-1")

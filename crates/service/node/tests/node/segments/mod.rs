@@ -38,8 +38,13 @@ use tempfile::TempDir;
 use super::support::{caller, config, ingest, lookup};
 
 const HOUR: i64 = 3_600_000;
-const AT: &ReadOptions =
-    &ReadOptions { consistency: None, after: None, max_staleness_ms: None, purpose: None };
+const AT: &ReadOptions = &ReadOptions {
+    consistency: None,
+    after: None,
+    max_staleness_ms: None,
+    purpose: None,
+    proof: None,
+};
 
 /// A node, and a reader of its transitions.
 struct Shop {

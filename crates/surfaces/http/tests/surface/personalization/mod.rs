@@ -1,6 +1,7 @@
 //! Personalization: how long a response holds, the proof of its key, the feed, and the cache.
 
 mod cache;
+mod claims;
 mod feed;
 mod proof;
 mod traits;

@@ -8,7 +8,7 @@ use crate::disclosure::track;
 use crate::statements::{PUBLIC, ago};
 use crate::{BASIC, READER, Surface, TOKEN};
 
-fn login(browser: &str, user: &str, is_proved: bool) -> Value {
+pub(super) fn login(browser: &str, user: &str, is_proved: bool) -> Value {
     let context = match is_proved {
         true => json!({"identityHash": IdentitySecret::new(SECRET).hash(user)}),
         false => json!({}),
@@ -43,6 +43,12 @@ async fn with_ada() -> Surface {
     ];
     surface.batch(BASIC, &messages).await;
     surface
+}
+
+/// The preferences of a browser for a backend that follows claims.
+async fn followed(surface: &Surface, browser: &str) -> Value {
+    let path = "preferences?segments=true&computed=true&proof=false";
+    surface.strong(READER, &format!("anonymous_id:{browser}/{path}")).await
 }
 
 async fn preferences(surface: &Surface, token: &str, browser: &str) -> Value {
@@ -83,10 +89,8 @@ async fn a_link_is_as_strong_as_its_weakest_step() {
         ("only-pages", "claimed"),
         ("typed-an-address", "claimed"),
     ] {
-        let (open, demanded) = (
-            preferences(&surface, READER, browser).await,
-            preferences(&surface, STOREFRONT, browser).await,
-        );
+        let (open, demanded) =
+            (followed(&surface, browser).await, preferences(&surface, STOREFRONT, browser).await);
         assert_eq!((&open["link"], &demanded["link"]), (&json!(link), &json!(link)), "{browser}");
         assert_eq!(open == demanded, link != "claimed", "{browser}: {demanded}");
     }
@@ -101,8 +105,8 @@ async fn a_claimed_browser_gives_only_its_own_messages_on_every_route() {
     surface
         .batch(PUBLIC, &[prefers("b7"), login("b7", "ada", false), login("b8", "ada", false)])
         .await;
-    let open = preferences(&surface, READER, "b7").await;
-    assert!(open.to_string().contains("secret"), "without the demand, answers stay: {open}");
+    let open = followed(&surface, "b7").await;
+    assert!(open.to_string().contains("secret"), "a backend can follow the claim: {open}");
     let customer = open["id"].as_str().unwrap();
 
     let own = preferences(&surface, STOREFRONT, "b7").await;
@@ -150,9 +154,8 @@ async fn a_claimed_browser_gives_only_its_own_messages_on_every_route() {
     assert!(!answers["answers"][0].to_string().contains("secret"), "{answers}");
     assert_eq!(answers["answers"][1]["profile"]["segments"], json!(["viewers"]));
 
-    // The demand limits reads, and never an erasure.
     surface.erase_key(STOREFRONT, "anonymous_id:b7").await;
-    assert_eq!(surface.get("/v1/profiles/user_id:ada").await.status, 404);
+    assert_eq!(surface.get("/v1/profiles/user_id:ada").await.status, 200);
 }
 
 #[tokio::test]

@@ -1,0 +1,144 @@
+//! The reads that show a part of a profile, and the consents of such a part.
+//!
+//! - An opt-out can be stored under an identifier that the part lacks, and must hold all the same.
+//! - A browser that only claims a customer learns nothing of them, not even an opt-out. It loses
+//!   its own grant for that purpose instead.
+
+use acquaint_api::profiles::KeyLink;
+use acquaint_error::Error;
+use acquaint_identity::{KeyId, ProfileView};
+use acquaint_profile::Rollup;
+use acquaint_profile::rollup::Consent;
+
+use super::{Claimants, Reach};
+use crate::{ReadContext, is_complete};
+
+/// The link of a key in one read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Linked {
+    pub(crate) link: KeyLink,
+    /// Whether the view differs from the whole profile.
+    pub(crate) is_narrowed: bool,
+}
+
+/// The state of a read about a part of a profile.
+pub(crate) struct Narrowed {
+    /// The number of its members. In a batch, a whole profile can have the same root.
+    members: usize,
+    is_own_only: bool,
+    /// Whether the feed names its id.
+    is_in_feed: bool,
+    claims: Claimants,
+    /// The opt-outs of the whole profile, as the consents of a sum.
+    opt_outs: Rollup,
+    shows_opt_outs: bool,
+    /// Whether no grant counts, because an opt-out could be missing.
+    voids_all_grants: bool,
+}
+
+impl ReadContext<'_> {
+    /// The part of a whole profile that the caller may reach through a vertex.
+    pub(crate) fn reached(
+        &self,
+        vertex: KeyId,
+        whole: ProfileView,
+    ) -> Result<(ProfileView, Linked), Error> {
+        if self.disclosure.follows_claims() {
+            let link = self.link(vertex, &whole)?;
+            return Ok((whole, Linked { link, is_narrowed: false }));
+        }
+        self.narrow(self.reach(vertex, whole)?, false)
+    }
+
+    /// Whether the caller gets the own messages of a shared vertex, and not an error.
+    pub(crate) fn shows_shared(&self, vertex: KeyId) -> Result<bool, Error> {
+        Ok(self.disclosure.demands_proof() && self.is_device(self.vertex_row(vertex)?.rank))
+    }
+
+    /// A shared browser alone.
+    pub(crate) fn shared_alone(
+        &self,
+        vertex: KeyId,
+        view: ProfileView,
+    ) -> Result<(ProfileView, Linked), Error> {
+        self.narrow(self.alone(vertex, view)?, true)
+    }
+
+    fn narrow(&self, reach: Reach, is_shared: bool) -> Result<(ProfileView, Linked), Error> {
+        let Reach { view, link, is_own_only, claims, whole } = reach;
+        let Some(whole) = whole else {
+            return Ok((view, Linked { link, is_narrowed: false }));
+        };
+        let mut opt_outs = acquaint_profile::fold([]).rollup;
+        // The grant of one person on a shared browser is none of the next.
+        let mut voids_all_grants = is_shared;
+        if !is_shared {
+            let folded = self.fold_consents(&whole)?;
+            voids_all_grants = is_own_only && !is_complete(&whole, &folded);
+            opt_outs.consents = folded.profile.rollup.consents.clone();
+            opt_outs.consents.entries.retain(|key, entry| {
+                let in_force = folded.profile.consent(&key.subject).map(|one| &one.entry.value);
+                entry.value == Consent::Refused && in_force == Some(&Consent::Refused)
+            });
+        }
+        let narrowed = Narrowed {
+            members: view.members.len(),
+            is_own_only,
+            is_in_feed: !is_own_only && view.canonical == whole.canonical,
+            claims,
+            opt_outs,
+            shows_opt_outs: !is_own_only || self.persons(&view).next().is_some(),
+            voids_all_grants,
+        };
+        self.narrowed.borrow_mut().insert(view.root, narrowed);
+        Ok((view, Linked { link, is_narrowed: true }))
+    }
+
+    fn if_narrowed<T>(&self, view: &ProfileView, read: impl FnOnce(&Narrowed) -> T) -> Option<T> {
+        let all = self.narrowed.borrow();
+        all.get(&view.root).filter(|part| view.members.len() <= part.members).map(read)
+    }
+
+    /// Whether a view is a part of its profile.
+    pub(crate) fn is_narrowed(&self, view: &ProfileView) -> bool {
+        self.if_narrowed(view, |_| ()).is_some()
+    }
+
+    /// Whether a view has only the messages of a key that claims a customer.
+    pub(crate) fn is_own_only(&self, view: &ProfileView) -> bool {
+        self.if_narrowed(view, |part| part.is_own_only).unwrap_or(false)
+    }
+
+    /// Whether the feed names the id of a view when the view changes.
+    pub(crate) fn is_in_feed(&self, view: &ProfileView) -> bool {
+        self.if_narrowed(view, |part| part.is_in_feed).unwrap_or(true)
+    }
+
+    /// The profiles that a view leaves out, if the caller may see links.
+    pub(crate) fn claims_of(&self, view: &ProfileView) -> Claimants {
+        let claims = self.if_narrowed(view, |part| part.claims.clone());
+        let claims = claims.filter(|_| self.disclosure.shows_links()).unwrap_or_default();
+        for id in &claims.ids {
+            self.noted(*id);
+        }
+        claims
+    }
+
+    /// Applies the opt-outs of the whole profile to the sum of a part.
+    pub(crate) fn keep_opt_outs(&self, view: &ProfileView, sum: &mut Rollup) {
+        let purposes = &self.workspace.consent_purposes;
+        self.if_narrowed(view, |part| {
+            let opt_outs = &part.opt_outs.consents;
+            sum.consents.entries.retain(|key, entry| {
+                let is_refused = || {
+                    opt_outs.entries.keys().any(|one| purposes.covers(&one.subject, &key.subject))
+                };
+                entry.value == Consent::Refused
+                    || !part.voids_all_grants && (part.shows_opt_outs || !is_refused())
+            });
+            if part.shows_opt_outs {
+                sum.consents.entries.extend(opt_outs.entries.clone());
+            }
+        });
+    }
+}
