@@ -76,6 +76,7 @@ def new_address(hour: float, before: Json, after: Json) -> Webhook:
 
 class Chatwoot(Life):
     preset = "chatwoot"
+    settings = "options = { verified = true }"
     webhooks = (
         message(1, chat(1, 1, ADA), "Do you ship to Norway?"),
         reply(2, chat(1, 1, ADA), "Ask the carrier", private=True),

@@ -47,6 +47,7 @@ RATING = {"conversation_rating": {"rating": 4, "remark": "Quick", "created_at": 
 
 class Intercom(Life):
     preset = "intercom"
+    settings = "options = { verified = true }"
     webhooks = (
         notification(0, "contact.user.created", record(ADA)),
         notification(1, "conversation.user.created", QUESTION),

@@ -2,7 +2,7 @@
 #
 # Each installation counts its contacts from 1. The option `installation` keeps two apart.
 
-# A visitor can type any name and address. One address alone joins no two customers.
+# A visitor can type any name and address. Each message therefore only claims it.
 def person($system):
   (if (.email // "") != "" then {email} else {phone: (.phone_number | dialled)} end) as $address
   | customer($system; .id; $address + {nickname: .name});
@@ -126,6 +126,7 @@ def new_address($system):
 .options as $options
 | ($options.installation // "chatwoot") as $system
 | .body
+| (.conversation // .) as $conversation
 | if .event == "message_created" then message($system; $options), (.conversation | claim($system))
   elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
   elif .event == "message_updated" and .content_type == "input_email" then
@@ -135,3 +136,4 @@ def new_address($system):
   elif .event == "contact_updated" then new_address($system) | follow_up
   else ignore_type(.event)
   end
+| typed_on($conversation | channel; $options)

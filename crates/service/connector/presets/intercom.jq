@@ -42,7 +42,7 @@ def claim:
   | {customer: customer("intercom"; .contacts.contacts[0].id; {})}
   | claim_conversation("intercom"; $id; $created_at | from_seconds);
 
-# A visitor can type any name and address. One address alone joins no two customers.
+# A visitor can type any name and address. Each message therefore only claims it.
 def person:
   (if (.email // "") != "" then {email} else {phone: (.phone | dialled)} end) as $address
   | customer("intercom"; .id, .merged_from.id; $address + {nickname: .name});
@@ -113,6 +113,10 @@ def list_opt_out($notification):
   | reported($notification; "email") + {properties: {$list_id}}
   | track("Unsubscribed");
 
+# Whoever has typed the address of another person must not lift their opt-out.
+def subscription($options):
+  if $options.verified then consent("email_marketing"; true) else track("Opt-In Requested") end;
+
 def statistic($notification; $channel; $options):
   (.content_stat.stat_type // .stat_type // error("the statistic has no `stat_type`")) as $type
   | require($type == "unsubscribe" or $type == "spam_complaint"; "the statistic is no opt-out")
@@ -161,7 +165,7 @@ def has_parts:
   elif $topic == "contact.unsubscribed" then
     reported($notification; "email") | opt_out_of_all("Unsubscribed"; $options)
   elif $topic == "contact.subscribed" then
-    reported($notification; "email") | consent("email_marketing"; true) | follow_up
+    reported($notification; "email") | subscription($options) | follow_up
   elif $topic == "granular.unsubscribe" then list_opt_out($notification)
   elif $topic == "content_stat.email" then statistic($notification; "email"; $options)
   elif $topic == "content_stat.sms" then statistic($notification; "sms"; $options)
@@ -169,3 +173,4 @@ def has_parts:
   elif $topic | is_changed_contact then contact($notification; $options) | follow_up
   else ignore_type($topic)
   end
+| typed_on($notification.data.item | channel; $options)

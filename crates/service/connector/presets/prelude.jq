@@ -129,6 +129,20 @@ def is_opt_out_error: tostring | IN("21610", "63014", "63033", "131050");
 # A message that is no act of the customer. It brings no erased person back.
 def follow_up: .context.followUp = true;
 
+# A message whose address a visitor can have typed. It only claims that address, unless the option
+# `verified` says that the other system checks it.
+def typed($options):
+  if $options.verified or (.type == "track" and (.context | names_customer | not)) then .
+  else .context.typedByVisitor = true
+  end;
+
+# The same for a message of a contact on a channel. A text proves the number that it comes from.
+def typed_on($channel; $options):
+  (.traits // .context.traits // {}) as $traits
+  | if ($channel | IN("sms", "whatsapp")) and $traits.phone and ($traits.email | not) then .
+    else typed($options)
+    end;
+
 # A message that is a step of something from this time. An erasure since then rejects it.
 def step_since($time): if .timestamp and $time then .originalTimestamp = $time end;
 

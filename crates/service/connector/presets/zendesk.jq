@@ -102,12 +102,14 @@ def rating($options):
   | unless_imported($options)
   | track("Survey Answered");
 
-# The event of a further address does not say whether it is verified, so it joins nobody.
-def user:
+# The event of a further address does not say whether it is verified, so it joins nobody. A
+# user can type any number into their profile, so it is a claim.
+def user($options):
   require(.detail.role // "" | test("^end.?user$"; "i"); "the user is no end user")
   | ((.event.identity | select(.type == "phone_number") | .value | dialled) // null) as $phone
-  | {time, customer: customer("zendesk"; .detail.id; {email: .detail.email, $phone})}
-  | identify;
+  | def known_by($traits): {time, customer: customer("zendesk"; .detail.id; $traits)} | identify;
+    known_by({email: .detail.email}),
+    (select($phone) | known_by({email: .detail.email, $phone}) | typed($options));
 
 # Only an address joins two ids. It can be that of the user who is gone, so it is no trait.
 def merge:
@@ -124,8 +126,8 @@ def merge:
   elif $type == "ticket.status_changed" then change_of_status | follow_up
   elif $type == "ticket.requester_changed" then change_of_requester
   elif $type == "ticket.csat_received" then rating($options)
-  elif $type | IN("user.created", "user.identity_created") then user
-  elif $type == "user.identity_changed" then user | follow_up
+  elif $type | IN("user.created", "user.identity_created") then user($options)
+  elif $type == "user.identity_changed" then user($options) | follow_up
   elif $type == "user.merged" then merge | follow_up
   else ignore_type($type)
   end

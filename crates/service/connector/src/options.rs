@@ -31,6 +31,7 @@ const OPTIONS: &[(&str, Kind, &[&str])] = &[
     ("scales", Kind::Scales, &["typeform"]),
     ("test", Kind::Flag, &["shopify", "stripe"]),
     ("variables", Kind::Variables, &["elevenlabs"]),
+    ("verified", Kind::Flag, &["chatwoot", "intercom", "zendesk"]),
 ];
 
 /// Refuses an option that the preset does not have, and a value that it cannot use.

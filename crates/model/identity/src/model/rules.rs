@@ -208,7 +208,7 @@ impl Rules {
 
     /// Whether the claim that two vertices belong together can link them.
     ///
-    /// - A device follows any claim.
+    /// - A device follows any claim. So does the vendor id of a chat, which no server vouches for.
     /// - A person, phone or card that no server mentions can join a person of whom no server says
     ///   more, or the login that proved itself.
     pub(crate) fn admits_claim(&self, a: &VertexRow, b: &VertexRow, claim: &LinkRow) -> bool {
@@ -220,7 +220,11 @@ impl Rules {
                 && self.names_people(other.rank)
                 && (claim.vouched > 0 || !self.is_described(other))
         };
-        self.is_device(a.rank) || self.is_device(b.rank) || joins(a, b) || joins(b, a)
+        let follows = |one: &VertexRow, other: &VertexRow| {
+            let is_of_chat = self.is_vendor_id(one.rank) && one.trust() == Trust::Public;
+            self.is_device(one.rank) || is_of_chat && self.names_people(other.rank)
+        };
+        follows(a, b) || follows(b, a) || joins(a, b) || joins(b, a)
     }
 
     /// Whether the vertex has more claims to neighbours of the rank than can be true, so that none

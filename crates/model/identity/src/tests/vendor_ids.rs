@@ -34,6 +34,13 @@ fn a_new_address_joins_unless_it_is_that_of_another() {
 }
 
 #[test]
+fn a_typed_address_gets_the_chat_and_joins_nobody() {
+    let typed = |identifiers| trusted(Trust::Public, seen(identifiers, &[1]));
+    check(&[stated("u1 e1"), typed("e1 v1"), typed("v1 v2")], "u1 e1 v1 v2");
+    check(&[stated("u1 e1"), stated("e2"), typed("e1 v1"), typed("e2 v1")], "e2 | u1 e1 | v1");
+}
+
+#[test]
 fn an_operator_parts_what_a_vendor_id_has_joined() {
     let mut world = from_scratch(&rules(), &[stated("e1 v1"), stated("e2 v1")], &[]);
     world.fact(&fact(1, 1, never("e1", "e2")));

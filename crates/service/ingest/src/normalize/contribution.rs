@@ -7,6 +7,7 @@
 //!   left out.
 //! - A statement about a known customer has the least authority. With that of a server, it would
 //!   end the links that only public keys have made.
+//! - So has a message whose address a visitor has typed, although a server passes it on.
 
 use std::collections::BTreeMap;
 
@@ -17,6 +18,9 @@ use acquaint_profile::{
 
 /// Traits with a birth date.
 const BIRTH_DATE_TRAITS: [&str; 4] = ["birthday", "birthDate", "birth_date", "dateOfBirth"];
+
+/// The member of the context by which a sender says that nobody has checked the identifiers.
+const TYPED: &str = "typedByVisitor";
 
 type Traits = BTreeMap<String, Value>;
 
@@ -31,8 +35,9 @@ pub(crate) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
     let traits: Vec<&Traits> = own.into_iter().chain(&of_context).collect();
     let is_statement = interaction.message_id.is(MessageId::STATEMENT)
         && interaction.identifiers.iter().count() == 1;
+    let is_typed = interaction.context.get(TYPED) == Some(&Value::Bool(true));
     Contribution {
-        trust: if is_statement { Trust::Public } else { trust },
+        trust: if is_statement || is_typed { Trust::Public } else { trust },
         alias: interaction.kind == Kind::Alias,
         from_mail: interaction.is_from_mail(),
         day: Day(day.0),

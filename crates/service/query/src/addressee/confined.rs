@@ -49,8 +49,11 @@ impl Query {
 impl ReadContext<'_> {
     /// Fails if only a claim may connect the identifier of a token with the rest of its profile.
     pub(crate) fn check_proof(&self, own: KeyId, view: &ProfileView) -> Result<(), Error> {
-        let mut others = view.members.iter().filter(|member| member.vertex != own);
-        if others.all(|member| self.is_device(member.rank)) {
+        let mut is_alone = true;
+        for other in self.persons(view).filter(|member| member.vertex != own) {
+            is_alone = is_alone && self.is_like_browser(&*self.vertex_row(other.vertex)?);
+        }
+        if is_alone {
             return Ok(());
         }
         // A browser can pass to another person while the token lives, even a proved one.

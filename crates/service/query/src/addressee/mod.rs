@@ -94,6 +94,12 @@ impl ReadContext<'_> {
         !self.is_login(rank) && !self.is_device(rank)
     }
 
+    /// Whether a vertex is a device, or the vendor id of a chat in which a visitor types addresses.
+    fn is_like_browser(&self, row: &VertexRow) -> bool {
+        let is_vendor_id = self.serving_rules().rules.is_vendor_id(row.rank);
+        self.is_device(row.rank) || is_vendor_id && row.trust() == Trust::Public
+    }
+
     fn is_login(&self, rank: Rank) -> bool {
         self.serving_rules().rules.namespace(rank).exclusive
     }

@@ -189,7 +189,7 @@ impl ReadContext<'_> {
             let row = self.vertex_row(member.vertex)?;
             let best_step = || self.best_step(member.vertex, &row, &kept, whole);
             let has_messages = member.identifiers.iter().any(|one| one.is_anchor);
-            let is_attached = match (self.is_device(member.rank), row.trust()) {
+            let is_attached = match (self.is_like_browser(&row), row.trust()) {
                 (true, Trust::Server) => {
                     !has_gap && !has_claims(&row) || best_step()? > Some(KeyLink::Claimed)
                 }
