@@ -48,13 +48,17 @@ impl Person {
             return Ok(None);
         }
         let values = values_of(context, conventions, &view, &folded.profile);
+        // A claimed address counts in the comparison, but is not given as the customer's.
+        let mut profile = folded.profile.clone();
+        let listed = context.listed(&view, &mut profile)?;
+        let given = values_of(context, conventions, &listed, &profile);
         let (mut shown, mut visible) = (Vec::new(), Vec::new());
         for value in &values {
             let Some(seen) = disclose(&disclosed, value) else { continue };
             visible.extend((seen.named == value.named).then(|| value.clone()));
-            shown.push(seen);
+            shown.extend(given.iter().any(|one| one.named == value.named).then_some(seen));
         }
-        let key = view.members.first().and_then(identifier).and_then(|first| {
+        let key = listed.members.first().and_then(identifier).and_then(|first| {
             let namespace = context.namespace(first.rank.0);
             let is_shown = disclosed.names(Section::Identifiers)?.include(namespace);
             is_shown.then(|| {

@@ -10,7 +10,7 @@ use acquaint_api::{ErrorCode, Position, ProfileKey};
 use acquaint_audit::Audit;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_query::Query;
+use acquaint_query::{Query, ReadContext};
 use acquaint_replica::{LocalReplica, ReadGuarantee};
 use acquaint_search::{IndexScrub, SearchIndex};
 use acquaint_storage::ScrubStep;
@@ -19,6 +19,7 @@ use parking_lot::Mutex;
 use prometheus::IntGauge;
 use tokio::sync::{Notify, watch};
 
+use crate::claims::remove_claims;
 use crate::directory;
 use crate::error::index_error;
 use crate::metrics::Metrics;
@@ -94,8 +95,8 @@ impl Search {
         self.require_search()?;
         let workspace = self.local.workspace(caller.workspace)?;
         self.usage.check_lookup_quota(&workspace, 1)?;
-        let visibility =
-            visibility(&Disclosure::to(caller, &workspace)?, &workspace.story.aliases)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
+        let visibility = visibility(&disclosure, &workspace.story.aliases)?;
         let (search, searched) = (Arc::clone(self), Arc::clone(&workspace));
         // The read stays in its thread until it ends. It is short, and its memory is bounded.
         let find = move |trail: Option<Trail>| {
@@ -107,7 +108,11 @@ impl Search {
             if matches!(found, Err(acquaint_search::Error::Damaged)) {
                 search.queued.notify_one();
             }
-            let found = found.map_err(index_error)?;
+            let mut found = found.map_err(index_error)?;
+            remove_claims(
+                &ReadContext::new(&search.local, &searched, disclosure, None)?,
+                &mut found,
+            )?;
             if let Some(trail) = trail {
                 let ids = found.customers.iter().map(|customer| customer.id.clone());
                 ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));

@@ -251,17 +251,18 @@ impl Population<'_> {
                 standings.segments.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
         }
         let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
-        let folded = context.fold(&view)?;
+        let mut folded = context.fold(&view)?;
         let needed = self.segment.as_ref().and_then(|row| row.purpose.as_ref());
         // The rows can be behind, and an opt-out holds at once.
         if self.is_audience && needed.is_some_and(|one| !folded.profile.has_granted(one, self.at)) {
             return Ok(None);
         }
         let disclosed = context.disclosed_of(&view, &folded);
+        let listed = context.listed(&view, &mut folded.profile)?;
         let shows =
             |section, name: &str| disclosed.names(section).is_some_and(|names| names.include(name));
         [body.user_id, body.email] = ["user_id", "email"].map(|namespace| {
-            let value = identifier(context, &view, namespace)
+            let value = identifier(context, &listed, namespace)
                 .filter(|_| shows(Section::Identifiers, namespace))?;
             Some(disclosed.identifier(namespace, value).into_owned())
         });

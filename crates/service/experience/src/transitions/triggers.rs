@@ -264,6 +264,7 @@ fn audience_event(
 ) -> Result<Value, Error> {
     let (id, has_entered) = (profile_of(change)?, change.kind == TransitionKind::Entered);
     let view = if is_anonymous { None } else { successor(context, id)? };
+    let view = view.map(|whole| context.without_claims(&whole)).transpose()?;
     let of = |namespace| {
         // The identifier behind the profile id comes first, so that an exit after a merge names
         // the one of its entry.

@@ -175,7 +175,12 @@ async fn invalid_messages_are_found() {
     lost.push(json!({"type": "track", "event": "Lost"}));
     check_web("a message without identifiers", lost, "missing_identifier web - 1").await;
     let hashed = with("context", json!({"identityHash": "0".repeat(64)}));
-    check("a wrong hash", vec![page(each(hashed))], "invalid_identity_hash web - 12").await;
+    check(
+        "a wrong hash",
+        vec![page(each(hashed))],
+        "invalid_identity_hash web - 12\nclaimed_link - email 12",
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -188,6 +193,12 @@ async fn claims_of_public_keys_are_found() {
         "a page links the addresses of customers whom servers know",
         vec![server("backend", each(registered)), page(vec![other(1), other(5)])],
         "claimed_link web - 2\nclaimed_fact web - 2",
+    )
+    .await;
+    check(
+        "only a page connects logins with addresses",
+        vec![page(each(registered))],
+        "claimed_link - email 12",
     )
     .await;
     let plan = |plan: &'static str| {

@@ -103,7 +103,7 @@ fn member(
     if context.disclosure.hides_identifiers() {
         mask_others(context, &mut open_matters)?;
     }
-    let mut identifiers = render::identifiers(context, &disclosed, &view);
+    let mut identifiers = render::identifiers(context, &disclosed, &context.without_claims(&view)?);
     identifiers.truncate(IDENTIFIERS_MAX);
     Ok(Some(AccountMemberBody {
         id: render::profile_id(context.noted(id)),

@@ -12,6 +12,7 @@ mod claims;
 mod confined;
 mod holders;
 mod link;
+mod listing;
 pub(crate) mod narrowed;
 mod reach;
 

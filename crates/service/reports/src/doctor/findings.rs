@@ -35,6 +35,7 @@ pub(super) fn findings(survey: &Survey, now: Timestamp) -> Vec<FindingBody> {
     findings.sort_by(|one, other| (&one.source, one.code).cmp(&(&other.source, other.code)));
     for (of_kind, finding) in [
         (&survey.unproved, unproved as fn(&Namespace, u64) -> Texts),
+        (&survey.left_out, left_out),
         (&survey.shared, shared),
         (&survey.shared_addresses, shared_address),
         (&survey.blocked, blocked),
@@ -207,6 +208,18 @@ fn unproved(namespace: &Namespace, count: u64) -> Texts {
     let advice = "Prove each address: send `identify` with the `userId` and the address from your \
                   server, for example when the customer confirms it, or import a list that has \
                   both. `context.identityHash` proves only the login.";
+    (FindingCode::ClaimedLink, message, advice)
+}
+
+fn left_out(namespace: &Namespace, count: u64) -> Texts {
+    let message = format!(
+        "{} connected with a customer only by a page. Such a key reads, exports and erases only \
+         its own messages. Lists, files and search results do not give it as the customer's.",
+        are(namespace, count)
+    );
+    let advice = "Prove each one: send `identify` with the `userId` and the address from your \
+                  server, or import a list that has both. If nobody can send false data through \
+                  your pages, set `trust_pages = true` for the workspace.";
     (FindingCode::ClaimedLink, message, advice)
 }
 

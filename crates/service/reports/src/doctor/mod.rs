@@ -66,6 +66,8 @@ struct Survey {
     claimed: BTreeMap<String, Affected>,
     /// Addresses that servers know, and that only a page connects with a login.
     unproved: BTreeMap<Namespace, Affected>,
+    /// Logins and addresses that only a page connects with their customer.
+    left_out: BTreeMap<Namespace, Affected>,
     /// Identifiers with more customers than one household has.
     shared: BTreeMap<Namespace, Affected>,
     /// Addresses with several logins that remain separate customers.

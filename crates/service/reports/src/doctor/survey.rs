@@ -173,6 +173,10 @@ fn read_vertices(
                 let unproved = survey.unproved.entry(namespace(context, row.rank));
                 unproved.or_default().add(context, vertex)?;
             }
+            if is_left_out(context, vertex, &row)? {
+                let left_out = survey.left_out.entry(namespace(context, row.rank));
+                left_out.or_default().add(context, vertex)?;
+            }
             if claims_left > 0 && !row.claims.is_empty() {
                 let claimed = &mut survey.claimed;
                 claims_left =
@@ -196,6 +200,17 @@ fn is_unproved(context: &ReadContext<'_>, vertex: KeyId, row: &VertexRow) -> Res
     };
     let claimants = context.claimants(&view, |one| one.vertex == vertex, CLAIMS_PER_VERTEX_MAX)?;
     Ok(!claimants.ids.is_empty())
+}
+
+/// Whether reads and lists leave the vertex out, because only a page connects it with its customer.
+fn is_left_out(context: &ReadContext<'_>, vertex: KeyId, row: &VertexRow) -> Result<bool, Error> {
+    if row.trust() == Trust::Server || context.is_device(row.rank) {
+        return Ok(false);
+    }
+    let Lookup::Profile(view) = context.resolve(|resolver| resolver.lookup(vertex))? else {
+        return Ok(false);
+    };
+    Ok(context.claimed_members(&view)?.iter().any(|member| member.vertex == vertex))
 }
 
 /// Whether the vertex is an address with several logins that are different customers.

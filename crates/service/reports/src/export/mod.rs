@@ -95,7 +95,8 @@ impl<'a> Export<'a> {
                 if self.context.disclosure().needs_consent() && !self.context.is_customer(view)? {
                     continue;
                 }
-                let folded = self.context.fold(view)?;
+                let mut folded = self.context.fold(view)?;
+                let listed = self.context.listed(view, &mut folded.profile)?;
                 let at = now();
                 let disclosed = self.context.disclosed_of(view, &folded);
                 let mut withheld = disclosed.withheld(|_| true, true);
@@ -107,7 +108,7 @@ impl<'a> Export<'a> {
                     assurance: Default::default(),
                     context: &self.context,
                     disclosed: &disclosed,
-                    view,
+                    view: &listed,
                     folded: &folded,
                     options: &options,
                     at,

@@ -203,7 +203,7 @@ fn advice(code: FindingCode) -> (&'static str, &'static str) {
         ),
         FindingCode::ClaimedLink => (
             "unverified link",
-            "Ask an engineer to let your website or app prove who is signed in.",
+            "Ask an engineer to let your server confirm each customer's login and address.",
         ),
         FindingCode::ClaimedFact => (
             "overruled details",

@@ -9,6 +9,7 @@ mod attacks;
 mod audit;
 mod browsers;
 mod changes;
+mod claimed_addresses;
 mod cluster;
 mod console;
 mod console_import;
