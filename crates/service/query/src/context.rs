@@ -30,7 +30,7 @@ use serde::Serialize;
 
 use crate::accounts::dependencies::Dependencies;
 use crate::addressee::narrowed::{Linked, Narrowed};
-use crate::fold::extent::{Part, certain, extent};
+use crate::fold::extent::{Part, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};
 use crate::render;
@@ -306,10 +306,9 @@ impl<'a> ReadContext<'a> {
         found: Lookup,
     ) -> Result<ProfileView, Error> {
         match found {
-            Lookup::Profile(mut profile) => {
+            Lookup::Profile(profile) => {
                 if self.disclosure.is_confined() {
                     self.check_proof(vertex, &profile)?;
-                    profile = certain(profile);
                 }
                 let id = self.noted(profile.canonical);
                 Trace::current().count_profile(|| render::profile_id(id));

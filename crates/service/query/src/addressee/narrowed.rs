@@ -11,7 +11,7 @@ use acquaint_profile::Rollup;
 use acquaint_profile::rollup::Consent;
 
 use super::{Claimants, Reach};
-use crate::{ReadContext, is_complete};
+use crate::{ReadContext, certain, is_complete};
 
 /// The link of a key in one read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,16 @@ impl ReadContext<'_> {
             let link = self.link(vertex, &whole)?;
             return Ok((whole, Linked { link, is_narrowed: false }));
         }
-        self.narrow(self.reach(vertex, whole)?, false)
+        let mut reach = self.reach(vertex, whole)?;
+        // As subject access does, a token for one customer leaves out what can be a partner's.
+        if self.disclosure.is_confined() {
+            let own = certain(reach.view.clone());
+            if own != reach.view {
+                let part = std::mem::replace(&mut reach.view, own);
+                reach.whole.get_or_insert(part);
+            }
+        }
+        self.narrow(reach, false)
     }
 
     /// Whether the caller gets the own messages of a shared vertex, and not an error.
