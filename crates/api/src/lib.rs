@@ -36,7 +36,6 @@ pub mod cluster;
 pub mod context;
 mod error_code;
 pub mod experience;
-mod exported_fact;
 #[cfg(test)]
 mod fuzz;
 pub mod keys;
@@ -58,7 +57,6 @@ pub mod tracking;
 
 pub use cluster::warning::{DoctorReport, ReloadReport, WarningBody};
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
-pub use exported_fact::{ExportedFact, SafeguardFactBody, SafeguardKind};
 pub use lifecycle::{erasure, imports, retention, scrub};
 pub use page_token::PageToken;
 pub use position::Position;

@@ -1,6 +1,6 @@
 //! Erasure and retention change no other customer.
 
-use acquaint_api::profiles::ExportLine;
+use acquaint_api::profiles::{ExportLine, FactStatement};
 use acquaint_testing::{TOKEN, assert_same_bytes};
 
 use super::retention::sweep;
@@ -89,36 +89,26 @@ async fn an_erasure_changes_no_other_customer() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn only_an_export_that_asks_has_lines_that_released_programs_cannot_parse() {
+async fn every_export_has_the_safeguards() {
     let server = node_with(&household()).await;
-    succeeds(at(&server, "facts add never-link user_id:bert user_id:carl --reason test"));
     erase(&server, "e", "user_id:adelaide", "forget").await;
     let whole = String::from_utf8(server.export().await).unwrap();
-    let (safeguards, others): (Vec<&str>, Vec<&str>) =
-        whole.lines().partition(|line| line.contains(r#""kind":"safeguard""#));
-    assert!(!safeguards.is_empty() && others.last().unwrap().contains("never_link"));
-    for path in ["/v1/export", "/v1/export?safeguards=false"] {
+    let is_safeguard = |line: &&str| match serde_json::from_str(line).unwrap() {
+        ExportLine::Fact(fact) => matches!(fact.statement, FactStatement::Safeguard { .. }),
+        _ => false,
+    };
+    assert!(whole.lines().filter(is_safeguard).count() > 0, "{whole}");
+    for path in ["/v1/export?safeguards=true", "/v1/export?safeguards=false"] {
         let request = server.http().get(server.url(path)).bearer_auth(TOKEN);
-        let plain = request.send().await.unwrap().text().await.unwrap();
-        assert_eq!(Vec::from_iter(plain.lines()), others);
+        assert_eq!(request.send().await.unwrap().text().await.unwrap(), whole);
     }
-    for line in others {
-        serde_json::from_str::<ExportLine>(line).unwrap();
-    }
-    assert_eq!(server.get("/v1/export?safeguards=maybe").await.0, 400);
     assert_eq!(at(&server, "export").output().unwrap().stdout, whole.as_bytes());
-}
 
-/// The replay of a sample ensures that this program exports the same lines.
-#[test]
-fn no_other_line_of_a_released_sample_needs_a_parameter() {
-    for release in ["9af08902", "50c32ef0"] {
-        let path = acquaint_testing::repository().join("tests/releases").join(release);
-        for line in std::fs::read_to_string(path.join("export.ndjson")).unwrap().lines() {
-            let is_safeguard = line.contains(r#""kind":"safeguard""#);
-            assert_eq!(serde_json::from_str::<ExportLine>(line).is_err(), is_safeguard, "{line}");
-        }
-    }
+    let copy = node_with(&[]).await;
+    let file = copy.dir().join("export.ndjson");
+    std::fs::write(&file, &whole).unwrap();
+    succeeds(at(&copy, &format!("import {}", file.display())));
+    assert_same_exports(&server, &copy).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -174,6 +164,8 @@ async fn only_a_valid_safeguard_of_an_export_is_stated() {
     }
     let hub = json!({"effect": "hub", "keys": keys});
     assert_eq!(put(&"00".repeat(16), hub.clone()).await, "invalid_request");
+    let stated = json!({"kind": "safeguard", "safeguard": hub, "author": "a", "reason": "r"});
+    assert_eq!(refusal(&server, TOKEN, "POST /v1/facts", stated).await, "invalid_request");
     assert_eq!(put(&id, hub).await, Value::Null);
 }
 

@@ -7,7 +7,7 @@ use super::{FactBody, InteractionBody, ProfileBody};
 use crate::tracking::json::members;
 
 /// A line of an export. All profiles come first, then the interactions, then the operator facts in
-/// force.
+/// force, then the safeguards.
 ///
 /// Lines contain neither positions nor the time of receipt. The same set of messages and facts
 /// therefore always gives the same bytes. Messages with a public key have the day of their receipt.
@@ -27,7 +27,7 @@ pub enum ExportLine {
         #[serde(flatten)]
         interaction: Box<InteractionBody>,
     },
-    /// An operator fact.
+    /// An operator fact or a safeguard.
     Fact(Box<FactBody>),
 }
 
@@ -38,7 +38,7 @@ pub enum ExportedLine<'a> {
     Profile,
     /// An interaction.
     Interaction(&'a [u8]),
-    /// An operator fact.
+    /// An operator fact or a safeguard.
     Fact(&'a [u8]),
 }
 

@@ -4,6 +4,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::SafeguardBody;
+
 /// The statement of a fact.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "kind", rename_all = "snake_case")]
@@ -52,6 +54,12 @@ pub enum FactStatement {
         /// The effect. Only responses have it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         effect: Option<RevocationBody>,
+    },
+    /// A decision stays, although its evidence was erased or has expired. Only exports have it, and
+    /// only their import states it.
+    Safeguard {
+        /// The decision.
+        safeguard: SafeguardBody,
     },
 }
 

@@ -47,7 +47,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let query = SubjectQuery { format, inferred: arguments.inferred };
     let response = match &arguments.key {
         Some(key) => client.export_subject(key, query).await?,
-        None => client.export_with_safeguards(&arguments.reading.into()).await?,
+        None => client.export(&arguments.reading.into()).await?,
     };
     if arguments.output.as_os_str() == "-" {
         crate::terminal::restrict_output();

@@ -167,6 +167,7 @@ pub(super) fn line(fact: &FactBody) -> String {
         FactStatement::RevokeMessage { key, message } => {
             format!("revoke-message {key} {message}")
         }
+        FactStatement::Safeguard { safeguard } => format!("safeguard: {}", safeguard.says()),
     };
     let line =
         format!("{}  {}  {statement}  ({}: {})", fact.id, fact.time, fact.author, fact.reason);

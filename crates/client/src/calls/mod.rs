@@ -25,7 +25,7 @@ use acquaint_api::profiles::{
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
-use acquaint_api::{DoctorReport, ExportedFact, ReadOptions};
+use acquaint_api::{DoctorReport, ReadOptions};
 use reqwest::{Method, RequestBuilder, Response};
 
 use crate::client::parameters;
@@ -226,17 +226,9 @@ impl Client {
         self.read(self.authorized(Method::POST, &["v1", "facts"]).json(fact)).await
     }
 
-    /// States an operator fact of an export again. Repeating it changes nothing.
+    /// States a fact of an export again. Repeating it changes nothing.
     pub async fn restore_fact(&self, fact: &FactBody) -> Result<FactBody, ClientError> {
         self.read(self.authorized(Method::PUT, &["v1", "facts", &fact.id]).json(fact)).await
-    }
-
-    /// States any fact of an export again, also a safeguard. Repeating it changes nothing.
-    pub async fn restore_exported_fact(
-        &self,
-        fact: &ExportedFact,
-    ) -> Result<ExportedFact, ClientError> {
-        self.read(self.authorized(Method::PUT, &["v1", "facts", fact.id()]).json(fact)).await
     }
 
     /// Undoes an operator fact. Undoing a fact twice is not an error.

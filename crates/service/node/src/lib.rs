@@ -48,7 +48,6 @@ pub use acquaint_query::{
     profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
-pub use acquaint_reports::Safeguards;
 pub use admin::admission::{AdmittedNode, checked as checked_admission};
 pub use connectors::Connector;
 pub use node::Node;

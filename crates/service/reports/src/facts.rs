@@ -26,7 +26,7 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
             if list.facts.len() == FACTS_MAX || context.is_half_spent() {
                 return Ok(FactsBody { truncated: true, ..list });
             }
-            list.facts.push(body(context, row)?);
+            list.facts.extend(body(context, row)?);
         }
         match rows.last() {
             Some(last) if rows.len() == PAGE_ROWS => after = Some(last.fact.id),
@@ -36,14 +36,14 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
     Ok(FactsBody { truncated: true, ..list })
 }
 
-/// The response body of an operator fact.
-pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody, Error> {
+/// The response body of a fact. `None` for a safeguard whose identifiers are gone.
+pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<FactBody>, Error> {
     let disclosed = context.disclosed_fact(&row.fact)?;
     let key = |identifier: &EvidenceIdentifier| {
         let namespace = context.namespace(identifier.rank.0);
         format!("{namespace}:{}", disclosed.identifier(namespace, &identifier.canonical))
     };
-    Ok(FactBody {
+    Ok(Some(FactBody {
         id: row.fact.id.to_string(),
         statement: match &row.fact.statement {
             Statement::MustLink(a, b) => FactStatement::MustLink { a: key(a), b: key(b) },
@@ -54,9 +54,10 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody,
             Statement::RevokeStatements(source) => {
                 FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
             }
-            Statement::Safeguard(_) => {
-                return Err(Error::Inconsistent("a safeguard is no operator fact".into()));
-            }
+            Statement::Safeguard(safeguard) => match context.safeguard(safeguard)? {
+                Some(safeguard) => FactStatement::Safeguard { safeguard },
+                None => return Ok(None),
+            },
             Statement::RevokeMessage(revoked) => FactStatement::RevokeMessage {
                 key: key(&revoked.identifier),
                 message: disclosed.message_id(&revoked.message_id).into_owned(),
@@ -65,5 +66,5 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody,
         author: disclosed.text(&row.fact.author).into_owned(),
         reason: disclosed.text(&row.fact.reason).into_owned(),
         time: Timestamp(row.fact.at_ms).to_string(),
-    })
+    }))
 }

@@ -13,6 +13,5 @@ mod sources;
 mod stream;
 mod subject;
 
-pub use export::Safeguards;
 pub use export::chunks::ExportTimes;
 pub use reports::Reports;

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 
 use crate::export::chunks::ExportTimes;
-use crate::export::{self, Safeguards, evidence};
+use crate::export::{self, evidence};
 use crate::{audit, doctor, facts, sources};
 
 /// The longest wait for the latest records of the audit log.
@@ -85,9 +85,8 @@ impl Reports {
     pub async fn export(
         self: &Arc<Self>,
         caller: &Caller,
-        safeguards: Safeguards,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        self.export_within(caller, safeguards, self.export_times()).await
+        self.export_within(caller, self.export_times()).await
     }
 
     /// The same, with other time limits. An early end sends an error last, so an export that ends
@@ -95,11 +94,10 @@ impl Reports {
     pub async fn export_within(
         self: &Arc<Self>,
         caller: &Caller,
-        safeguards: Safeguards,
         times: ExportTimes,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
         self.stream(caller, Action::ExportCustomers, times, move |context, chunks| {
-            export::Export::new(context, chunks, safeguards).run()
+            export::Export::new(context, chunks).run()
         })
         .await
     }

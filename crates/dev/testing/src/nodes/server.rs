@@ -368,14 +368,8 @@ impl Server {
         }
     }
 
-    /// The request of an export with its safeguards.
     fn export_request(&self) -> reqwest::RequestBuilder {
-        // Another program can be a released one, which rejects the parameter.
-        let path = match &self.program {
-            Some(_) => "/v1/export",
-            None => "/v1/export?safeguards=true",
-        };
-        self.http.get(self.url(path)).bearer_auth(TOKEN)
+        self.http.get(self.url("/v1/export")).bearer_auth(TOKEN)
     }
 
     async fn export_at(&self, guarantees: &[(&str, &str)]) -> Vec<u8> {

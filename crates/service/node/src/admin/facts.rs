@@ -61,6 +61,9 @@ impl Node {
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
     pub async fn restore_fact(&self, caller: &Caller, fact: &FactBody) -> Result<FactBody, Error> {
+        if let FactStatement::Safeguard { safeguard } = &fact.statement {
+            return self.restore_safeguard(caller, fact, safeguard).await.map(|()| fact.clone());
+        }
         let (id, at) = id_and_time(&fact.id, &fact.time, false)?;
         let request = FactRequest {
             statement: fact.statement.clone(),
@@ -106,7 +109,9 @@ impl Node {
             FactStatement::Block { key }
             | FactStatement::Split { key }
             | FactStatement::RevokeMessage { key, .. } => vec![key],
-            FactStatement::Revoke { .. } | FactStatement::RevokeStatements { .. } => {
+            FactStatement::Revoke { .. }
+            | FactStatement::RevokeStatements { .. }
+            | FactStatement::Safeguard { .. } => {
                 return Ok(action.on(&id.to_string()).about([ALL_CUSTOMERS]));
             }
         };
@@ -299,6 +304,10 @@ impl Node {
             FactStatement::Revoke { source } => {
                 bounded("source", source)?;
                 Ok(Statement::Revoke(Source(source.clone())))
+            }
+            FactStatement::Safeguard { .. } => {
+                let message = "cannot state a safeguard: only the import of an export restores one";
+                Err(Error::refused(ErrorCode::InvalidRequest, message))
             }
         }
     }

@@ -1,9 +1,9 @@
 //! States the safeguards of an export, with the hashes of this workspace.
 
 use acquaint_access::{Action, Caller, Workspace};
+use acquaint_api::ErrorCode;
 use acquaint_api::limits::MESSAGE_IDENTIFIERS_MAX as KEYS_MAX;
-use acquaint_api::profiles::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
-use acquaint_api::{ErrorCode, SafeguardFactBody};
+use acquaint_api::profiles::{FactBody, KeptPeriodBody, SafeguardBody, SafeguardEffect};
 use acquaint_error::Error;
 use acquaint_identity::{
     Day, DayRange, Fact, KeptOwners, KeyId, OwnershipPeriod, PERIODS_MAX, Safeguard, Statement,
@@ -17,10 +17,11 @@ use crate::Node;
 
 impl Node {
     /// Adds a safeguard of an export, with its id and time. Repeating it changes nothing.
-    pub(crate) async fn restore_safeguard(
+    pub(super) async fn restore_safeguard(
         &self,
         caller: &Caller,
-        body: &SafeguardFactBody,
+        body: &FactBody,
+        safeguard: &SafeguardBody,
     ) -> Result<(), Error> {
         let (id, at) = id_and_time(&body.id, &body.time, true)?;
         let state = async {
@@ -32,7 +33,7 @@ impl Node {
             self.check_id_unerased(&workspace, id)?;
             let fact = Fact {
                 id,
-                statement: Statement::Safeguard(self.safeguard(&workspace, &body.safeguard)?),
+                statement: Statement::Safeguard(self.safeguard(&workspace, safeguard)?),
                 author: body.author.clone(),
                 reason: body.reason.clone(),
                 at_ms: at.0,

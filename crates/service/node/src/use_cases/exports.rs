@@ -7,7 +7,6 @@ use acquaint_api::profiles::{ProfileChangesBody, SubjectQuery};
 use acquaint_error::Error;
 use acquaint_query::AuditFilters;
 use acquaint_replica::ReadGuarantee;
-use acquaint_reports::Safeguards;
 use bytes::Bytes;
 use futures::FutureExt;
 use tokio::sync::mpsc::Receiver;
@@ -77,12 +76,8 @@ impl Authorized<Export> {
     }
 
     /// All data of the workspace.
-    pub fn export<'a>(
-        &'a self,
-        safeguards: Safeguards,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Chunks> {
-        self.read(at, self.node.reports.export(&self.caller, safeguards))
+    pub fn export<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, Chunks> {
+        self.read(at, self.node.reports.export(&self.caller))
     }
 
     /// All data of one person.

@@ -1,5 +1,6 @@
 //! The use cases that review and correct identity.
 
+use acquaint_api::DoctorReport;
 use acquaint_api::profiles::{
     DoctorBody, FactBody, FactRequest, FactStatement, FactsBody, RulesBody, RulesTextBody,
 };
@@ -10,7 +11,6 @@ use acquaint_api::review::{
     FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody,
 };
 use acquaint_api::tracking::{SourcesBody, SourcesReport};
-use acquaint_api::{DoctorReport, ExportedFact};
 use acquaint_replica::ReadGuarantee;
 
 use super::Authorized;
@@ -134,20 +134,7 @@ impl Authorized<FactsWrite> {
 
 impl Authorized<Restore> {
     /// Stores a fact of an export.
-    pub fn restore_exported_fact<'a>(
-        &'a self,
-        fact: &'a ExportedFact,
-    ) -> Running<'a, ExportedFact> {
-        let (node, caller) = (&self.node, &self.caller);
-        Box::pin(async move {
-            match fact {
-                ExportedFact::Operator(own) => {
-                    node.restore_fact(caller, own).await.map(ExportedFact::Operator)
-                }
-                ExportedFact::Safeguard(own) => {
-                    node.restore_safeguard(caller, own).await.map(|()| fact.clone())
-                }
-            }
-        })
+    pub fn restore_fact<'a>(&'a self, fact: &'a FactBody) -> Running<'a, FactBody> {
+        Box::pin(self.node.restore_fact(&self.caller, fact))
     }
 }

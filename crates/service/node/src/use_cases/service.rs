@@ -51,7 +51,6 @@ use acquaint_query::{
     profile_key,
 };
 use acquaint_replica::ReadGuarantee;
-use acquaint_reports::Safeguards;
 use serde::de::DeserializeOwned;
 
 use super::messages::batch;
@@ -410,7 +409,7 @@ impl Service for NodeService {
 
     async fn export(&self, at: &ReadOptions) -> Result<NdjsonStream, ServiceError> {
         let (reader, at) = self.reader::<Export>(at)?;
-        Ok(stream(reader.export(Safeguards::LeftOut, &at).await?.outcome?))
+        Ok(stream(reader.export(&at).await?.outcome?))
     }
 
     async fn export_subject(

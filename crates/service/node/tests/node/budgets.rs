@@ -6,7 +6,7 @@ use std::time::Duration;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::LookupBody;
 use acquaint_config::Config;
-use acquaint_node::{Node, Safeguards};
+use acquaint_node::Node;
 use acquaint_query::{LookupOptions, TimelineOptions};
 use acquaint_reports::ExportTimes;
 use futures::FutureExt;
@@ -202,8 +202,7 @@ async fn a_read_ends_when_its_caller_has_gone() {
 }
 
 async fn ended(node: &Arc<Node>, times: ExportTimes, pause: Duration) -> String {
-    let mut chunks =
-        node.reports.export_within(&caller(node), Safeguards::Included, times).await.unwrap();
+    let mut chunks = node.reports.export_within(&caller(node), times).await.unwrap();
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {
         last = Some(chunk);

@@ -62,8 +62,7 @@ fn compacts(data_dir: &Path) -> bool {
 }
 
 async fn export_error(node: &Arc<Node>) -> Error {
-    let mut chunks =
-        node.reports.export(&caller(node), acquaint_reports::Safeguards::Included).await.unwrap();
+    let mut chunks = node.reports.export(&caller(node)).await.unwrap();
     loop {
         if let Err(error) = chunks.recv().await.expect("the export meets the damage") {
             return error;

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ExplanationVerdict, FactRequest, FactStatement, LookupBody, Section};
-use acquaint_node::Safeguards;
 use acquaint_query::{LookupOptions, TimelineOptions};
 use acquaint_reports::ExportTimes;
 use serde_json::{Value, json};
@@ -261,8 +260,7 @@ async fn an_export_that_is_not_read_ends_with_an_error() {
         stall_max: Duration::from_millis(100),
         duration_max: Duration::from_secs(60),
     };
-    let mut chunks =
-        node.reports.export_within(&caller(&node), Safeguards::Included, times).await.unwrap();
+    let mut chunks = node.reports.export_within(&caller(&node), times).await.unwrap();
     tokio::time::sleep(Duration::from_millis(500)).await;
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {

@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 
 use acquaint_api::ErrorCode;
 use acquaint_error::Error;
-use acquaint_node::{Node, Safeguards};
+use acquaint_node::Node;
 use acquaint_profile::IdentifierId;
 use acquaint_query::{LookupOptions, TimelineOptions};
 use acquaint_storage::{GroupId, InstallStep, Key, Order, Read, Slot, SnapshotFiles};
@@ -65,7 +65,7 @@ async fn reads(node: &Arc<Node>, user: &str) -> Vec<(&'static str, Option<Error>
     let (by_id, by_email) = (format!("user_id:{user}"), format!("email:{user}@example.com"));
     let page = TimelineOptions { limit: 10, ..TimelineOptions::default() };
     let keys = vec![by_email.clone()];
-    let mut export = node.reports.export(&caller, Safeguards::Included).await.unwrap();
+    let mut export = node.reports.export(&caller).await.unwrap();
     let mut exported = None;
     while let Some(chunk) = export.recv().await {
         exported = chunk.err();

@@ -16,7 +16,7 @@ use acquaint_config::Config;
 use acquaint_error::Error;
 use acquaint_identity::{MatchingFunction, RowKey};
 use acquaint_ingest::IngestOptions;
-use acquaint_node::{Node, Safeguards};
+use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
 use acquaint_replica::{matching, rollups};
@@ -118,7 +118,7 @@ pub(super) async fn export(node: &Arc<Node>) -> String {
 }
 
 pub(super) async fn export_of(node: &Arc<Node>, caller: &Caller) -> String {
-    let mut chunks = node.reports.export(caller, Safeguards::Included).await.unwrap();
+    let mut chunks = node.reports.export(caller).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());

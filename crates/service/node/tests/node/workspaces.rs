@@ -9,7 +9,7 @@ use acquaint_api::changes::{ChangeBody, ChangesQuery};
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::{Message, Report, VerdictKind};
 use acquaint_ingest::IngestOptions;
-use acquaint_node::{Node, Safeguards};
+use acquaint_node::Node;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::{LookupOptions, TimelineOptions};
 use serde_json::{Value, json};
@@ -51,7 +51,7 @@ async fn visible(node: &Arc<Node>, caller: &Caller) -> BTreeMap<&'static str, St
     let lookup = node.query.lookup(caller, &ada(), &LookupOptions::default()).await;
     let options = TimelineOptions { limit: 100, ..TimelineOptions::default() };
     let timeline = node.query.timeline(caller, ada(), options).await;
-    let mut export = node.reports.export(caller, Safeguards::Included).await.unwrap();
+    let mut export = node.reports.export(caller).await.unwrap();
     let mut exported = Vec::new();
     while let Some(chunk) = export.recv().await {
         exported.extend_from_slice(&chunk.unwrap());

@@ -1,15 +1,16 @@
 //! Exports all data of a workspace as NDJSON. The order depends only on the stored data.
 //!
 //! Profiles come first, in order of their root, then interactions, in order of (slot, anchor, time,
-//! row), then operator facts, in order of their ids. All are orders of keys, so an export needs
-//! bounded memory. Slots are fixed, so the order does not depend on the number of groups.
+//! row), then operator facts and safeguards, in order of their ids. All are orders of keys, so an
+//! export needs bounded memory. Slots are fixed, so the order does not depend on the number of
+//! groups.
 //!
 //! - Each interaction occurs once, under the profile that it is attributed to. An interaction
 //!   without a customer belongs to the profile of the shared or blocked identifier, which is listed
 //!   like others.
 //! - Lines contain no time of receipt and no position, so equal sets of messages give equal bytes.
 //! - An export can be imported into an empty workspace with the same settings, which then has the
-//!   same export, if it has the [`Safeguards`]. Facts are last, because they can refer to messages.
+//!   same export. Facts are last, because they can refer to messages.
 //! - Under a purpose, or with masked identifiers, lines contain only what is visible, and each says
 //!   what is missing. Such an export cannot be imported.
 //! - A profile is that of a lookup, so expired preferences and grants have ended. Their
@@ -25,11 +26,9 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use acquaint_access::{Disclosed, now};
-use acquaint_api::profiles::WithheldBody;
-use acquaint_api::{ExportedFact, SafeguardFactBody, SafeguardKind};
+use acquaint_api::profiles::{ExportLine, WithheldBody};
 use acquaint_error::Error;
-use acquaint_identity::{FactRow, IdentifierId, KeyId, Statement};
-use acquaint_profile::Timestamp;
+use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_query::Attribution;
 use acquaint_query::LookupOptions;
 use acquaint_query::ReadContext;
@@ -50,30 +49,15 @@ const CACHED_BYTES_MAX: usize = 256 << 10;
 /// The share of a customer without identifiers in that size.
 const CUSTOMER_BYTES: usize = 64;
 
-/// Whether an export has the safeguards. A restore needs them, and a reader of released types
-/// cannot parse them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Safeguards {
-    /// They follow the facts of operators.
-    Included,
-    /// Each line is an `ExportLine`.
-    LeftOut,
-}
-
 /// An export. It ends early if the receiver is gone, or does not read.
 pub(crate) struct Export<'a> {
     context: ReadContext<'a>,
     chunks: Chunks<'a>,
-    safeguards: Safeguards,
 }
 
 impl<'a> Export<'a> {
-    pub(crate) fn new(
-        context: ReadContext<'a>,
-        chunks: Chunks<'a>,
-        safeguards: Safeguards,
-    ) -> Self {
-        Self { context, chunks, safeguards }
+    pub(crate) fn new(context: ReadContext<'a>, chunks: Chunks<'a>) -> Self {
+        Self { context, chunks }
     }
 
     /// Writes the whole export. It blocks, so it needs a thread of its own.
@@ -154,38 +138,12 @@ impl<'a> Export<'a> {
             };
             after = Some(last.fact.id);
             for row in page.iter().filter(|row| row.undone.is_none()) {
-                let is_safeguard = matches!(row.fact.statement, Statement::Safeguard(_));
-                if is_safeguard && self.safeguards == Safeguards::LeftOut {
-                    continue;
-                }
-                if let Some(fact) = exported_fact(&self.context, row)? {
-                    self.chunks.line(&FactLine { fact })?;
+                if let Some(fact) = facts::body(&self.context, row)? {
+                    self.chunks.line(&ExportLine::Fact(Box::new(fact)))?;
                 }
             }
         }
     }
-}
-
-/// The line of a fact.
-#[derive(Serialize)]
-struct FactLine {
-    fact: ExportedFact,
-}
-
-/// The exported form of a fact. `None` for a safeguard whose identifiers are gone.
-fn exported_fact(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<ExportedFact>, Error> {
-    let Statement::Safeguard(safeguard) = &row.fact.statement else {
-        return Ok(Some(ExportedFact::Operator(facts::body(context, row)?)));
-    };
-    let Some(safeguard) = context.safeguard(safeguard)? else { return Ok(None) };
-    Ok(Some(ExportedFact::Safeguard(SafeguardFactBody {
-        id: row.fact.id.to_string(),
-        kind: SafeguardKind::Safeguard,
-        safeguard,
-        author: row.fact.author.clone(),
-        reason: row.fact.reason.clone(),
-        time: Timestamp(row.fact.at_ms).to_string(),
-    })))
 }
 
 /// Writes the line of an interaction, if it is visible.

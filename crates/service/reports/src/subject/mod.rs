@@ -209,7 +209,7 @@ impl Export<'_, '_> {
     fn facts(&mut self) -> Result<(), Ended> {
         self.document.section(Section::Facts)?;
         for row in &self.person.facts {
-            let fact = facts::body(self.context, row)?;
+            let Some(fact) = facts::body(self.context, row)? else { continue };
             let is_own = named(row).iter().all(|one| !self.others.have(one));
             self.document.item(&SubjectFactBody {
                 time: fact.time,

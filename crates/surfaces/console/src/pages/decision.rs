@@ -94,6 +94,7 @@ pub(super) fn words(statement: &FactStatement) -> Markup {
             FactStatement::RevokeMessage { key, message } => {
                 "The message " (text(message)) " of " (identifier(key)) " links no identifiers"
             }
+            FactStatement::Safeguard { safeguard } => (text(&safeguard.says())),
         }
     }
 }

@@ -9,14 +9,13 @@ use std::time::Duration;
 
 use acquaint_api::ErrorBody;
 use acquaint_node::scopes::Export;
-use acquaint_node::{Authorized, Chunks, Error, Safeguards};
+use acquaint_node::{Authorized, Chunks, Error};
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use serde::Deserialize;
-use utoipa::IntoParams;
 
 use crate::app::App;
 use crate::failure::Failure;
@@ -29,24 +28,23 @@ const ERROR_LINE_TIME: Duration = Duration::from_secs(1);
 
 const EXPORT_FILE: &str = "attachment; filename=\"export.ndjson\"";
 
-/// The content of an export.
-#[derive(Debug, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+/// The parameters of an export.
+#[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ExportParameters {
-    /// Whether to add the safeguards, which an import of the export needs. The `fact` of such a
-    /// line is a `SafeguardFactBody`. By default they are left out.
-    safeguards: Option<bool>,
+    /// Released clients send it. It has no effect.
+    #[serde(rename = "safeguards")]
+    _safeguards: Option<bool>,
 }
 
-/// Export all profiles, interactions and operator facts, one JSON object per line.
+/// Export all profiles, interactions, operator facts and safeguards, one JSON object per line.
 #[utoipa::path(
     get,
     path = "/v1/export",
     tag = "export",
-    params(ExportParameters, ReadParameters),
+    params(ReadParameters),
     responses(
-        (status = 200, description = "Lines of JSON. They have safeguards only on request.",
+        (status = 200, description = "Lines of JSON.",
             content_type = "application/x-ndjson", body = acquaint_api::profiles::ExportLine),
         (status = 503, description = "Too many exports are running.", body = ErrorBody),
     ),
@@ -54,14 +52,10 @@ pub(crate) struct ExportParameters {
 pub(crate) async fn export(
     caller: Authorized<Export>,
     State(app): State<App>,
-    ReadQuery { parameters, at }: ReadQuery<ExportParameters>,
+    ReadQuery { at, .. }: ReadQuery<ExportParameters>,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let safeguards = match parameters.safeguards {
-        Some(true) => Safeguards::Included,
-        Some(false) | None => Safeguards::LeftOut,
-    };
-    let chunks = caller.export(safeguards, &at).await?;
+    let chunks = caller.export(&at).await?;
     Ok(respond(chunks, |chunks| lines(chunks, place, EXPORT_FILE)))
 }
 

@@ -1,7 +1,7 @@
 //! Facts about identity, as operators state them.
 
 use acquaint_api::profiles::{FactBody, FactRequest, FactsBody};
-use acquaint_api::{ErrorBody, ErrorCode, ExportedFact};
+use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_node::Authorized;
 use acquaint_node::scopes::{FactsRead, FactsWrite, Restore};
 use axum::Json;
@@ -52,22 +52,22 @@ pub(crate) async fn state(
     path = "/v1/facts/{id}",
     tag = "identity",
     params(("id" = String, Path, description = "The id of the fact.")),
-    request_body = ExportedFact,
+    request_body = FactBody,
     responses(
-        (status = 200, description = "The fact is in force, or has been undone since.", body = ExportedFact),
+        (status = 200, description = "The fact is in force, or has been undone since.", body = FactBody),
         (status = 400, description = "The fact is invalid, or another one has the id.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn restore(
     caller: Authorized<Restore>,
     Segment(id): Segment,
-    JsonBody(fact): JsonBody<ExportedFact>,
-) -> Result<Json<ExportedFact>, Failure> {
-    if fact.id() != id {
+    JsonBody(fact): JsonBody<FactBody>,
+) -> Result<Json<FactBody>, Failure> {
+    if fact.id != id {
         let message = "invalid `id`: expected that of the path";
         return Err(Failure::new(ErrorCode::InvalidRequest, message));
     }
-    Ok(Json(caller.restore_exported_fact(&fact).await?))
+    Ok(Json(caller.restore_fact(&fact).await?))
 }
 
 /// Undo a fact. The profiles are then the same as if it had never been stated.

@@ -6,9 +6,9 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use acquaint_api::profiles::ExportedLine;
+use acquaint_api::ErrorCode;
+use acquaint_api::profiles::{ExportedLine, FactBody};
 use acquaint_api::tracking::RejectReason;
-use acquaint_api::{ErrorCode, ExportedFact};
 use acquaint_client::{Client, ClientError};
 use serde::Serialize;
 
@@ -24,7 +24,7 @@ pub struct Exported(Arc<Mutex<Found>>);
 struct Found {
     profiles: u64,
     /// The facts with their line numbers.
-    facts: Vec<(u64, ExportedFact)>,
+    facts: Vec<(u64, FactBody)>,
 }
 
 /// The parts of an export that are no messages.
@@ -77,14 +77,12 @@ impl Exported {
         let Found { profiles, facts } = std::mem::take(&mut *self.found());
         let mut restored = Restored { profiles, facts: 0 };
         for (number, fact) in &facts {
-            let Err(source) =
-                with_retries(retries_max, || client.restore_exported_fact(fact)).await
-            else {
+            let Err(source) = with_retries(retries_max, || client.restore_fact(fact)).await else {
                 restored.facts += 1;
                 continue;
             };
             let Some(reason) = reason(&source) else {
-                return Err(Error::Fact { id: fact.id().to_owned(), source });
+                return Err(Error::Fact { id: fact.id.clone(), source });
             };
             let line = serde_json::json!({ "fact": fact }).to_string();
             reject(Reject::new(*number, reason, source.to_string(), &line))?;
