@@ -25,6 +25,8 @@ pub struct Options {
     pub body_time_max: Duration,
     /// The maximum duration of a request. The stream of an export can take longer.
     pub request_time_max: Duration,
+    /// The maximum time for which the client of a stream reads nothing.
+    pub stall_time_max: Duration,
     /// The maximum time that a shutdown waits for requests in progress.
     pub shutdown_time_max: Duration,
     /// The maximum number of concurrent exports. Further ones fail with 503. The last one is only
@@ -75,6 +77,7 @@ impl Default for Options {
             idle_time_max: Duration::from_secs(75),
             body_time_max: Duration::from_secs(30),
             request_time_max: Duration::from_secs(60),
+            stall_time_max: Duration::from_secs(60),
             shutdown_time_max: Duration::from_secs(10),
             exports_in_flight_max: 4,
             waits_in_flight_max: 512,

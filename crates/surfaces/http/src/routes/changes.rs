@@ -6,7 +6,6 @@
 //! - A stream ends after some minutes, so that a revoked key does not read on, and when its node
 //!   stops.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use acquaint_api::changes::{ChangesBody, DerivedChangesBody, DerivedChangesQuery, DerivedCursor};
@@ -18,14 +17,13 @@ use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
-use futures::Stream;
+use futures::{Stream, StreamExt};
 use serde::Deserialize;
 use tokio::time::Instant;
 use utoipa::IntoParams;
 
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::exports::Place;
 use crate::request::{Guarantees, ReadParameters, ReadQuery, respond};
 
 /// The longest time without an event.
@@ -92,14 +90,15 @@ pub(crate) async fn read(
         derived.as_deref().unwrap_or("false").parse().map_err(|error| {
             Failure::new(ErrorCode::InvalidRequest, format!("`derived`: {error}"))
         })?;
-    let place = (is_stream || wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
     if !is_stream {
+        let _place = (wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
         query.wait_seconds = wait;
         return Ok(respond(caller.derived_changes(&query, &at).await?, Json));
     }
+    let place = app.begin_wait(caller.workspace.0)?;
     // The first page at once: its errors still have a status.
     let first = caller.derived_changes(&query, &at).await?;
-    let events = events(caller, query, first.outcome?, place);
+    let events = place.hold(events(caller, query, first.outcome?).map(Ok));
     Ok((Guarantees(first.reached), Sse::new(events)).into_response())
 }
 
@@ -108,12 +107,10 @@ fn events(
     caller: Authorized<ChangesRead>,
     query: DerivedChangesQuery,
     first: DerivedChangesBody,
-    place: Option<Place>,
-) -> impl Stream<Item = Result<Event, Infallible>> {
+) -> impl Stream<Item = Event> {
     let end = Instant::now() + STREAM_TIME_MAX;
-    // The stream owns the place until it ends or the client disconnects.
-    let state = (caller, query, Some(first), place);
-    futures::stream::unfold(state, move |(caller, mut query, first, place)| async move {
+    let state = (caller, query, Some(first));
+    futures::stream::unfold(state, move |(caller, mut query, first)| async move {
         let page = match first {
             Some(first) => first,
             None if caller.is_stopping() || Instant::now() > end => return None,
@@ -129,6 +126,6 @@ fn events(
         let event = if page.changes.is_empty() { event } else { event.json_data(&page).ok()? };
         query.cursor = Some(page.cursor);
         query.wait_seconds = SILENCE_SECONDS_MAX;
-        Some((Ok(event), (caller, query, None, place)))
+        Some((event, (caller, query, None)))
     })
 }

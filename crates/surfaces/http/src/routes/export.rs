@@ -15,6 +15,7 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use futures::{StreamExt, stream};
 use serde::Deserialize;
 
 use crate::app::App;
@@ -60,22 +61,21 @@ pub(crate) async fn export(
 }
 
 /// A streaming response of lines. Browsers save it as a file instead of showing it.
-pub(super) fn lines(chunks: Chunks, place: Place, file: &'static str) -> Response {
-    // The stream owns the place until it ends or the client disconnects.
-    let state = (chunks, place, None);
-    let stream = futures::stream::unfold(state, |(mut chunks, place, failed)| async move {
+pub(super) fn lines(mut chunks: Chunks, place: Place, file: &'static str) -> Response {
+    let chunks = place.hold(stream::poll_fn(move |context| chunks.poll_recv(context)));
+    let stream = stream::unfold((chunks.boxed(), None), |(mut chunks, failed)| async move {
         if let Some(error) = failed {
             tokio::time::sleep(ERROR_LINE_TIME).await;
-            return Some((Err(error), (chunks, place, None)));
+            return Some((Err(error), (chunks, None)));
         }
-        let (chunk, failed) = match chunks.recv().await? {
+        let (chunk, failed) = match chunks.next().await? {
             Ok(chunk) => (chunk, None),
             Err(error) => {
                 tracing::error!(%error, "export failed");
                 (error_line(&error), Some(error))
             }
         };
-        Some((Ok(chunk), (chunks, place, failed)))
+        Some((Ok(chunk), (chunks, failed)))
     });
     let headers =
         [(header::CONTENT_TYPE, "application/x-ndjson"), (header::CONTENT_DISPOSITION, file)];

@@ -240,9 +240,8 @@ fn file(
     };
     let start = MEMBERS_CSV_HEADER.to_owned() + &lines(&first);
     let file = format!("attachment; filename=\"{name}.csv\"");
-    let rest = stream::try_unfold(
-        (caller, name, place, first.next),
-        move |(caller, name, place, next)| async move {
+    let rest =
+        stream::try_unfold((caller, name, first.next), move |(caller, name, next)| async move {
             if next.is_none() {
                 return Ok(None);
             }
@@ -251,12 +250,12 @@ fn file(
             if page.building.is_some() && page.position.is_some() {
                 return Err(Error::conflict("the segment has changed during its export"));
             }
-            Ok(Some((lines(&page), (caller, name, place, page.next))))
-        },
-    );
+            Ok(Some((lines(&page), (caller, name, page.next))))
+        });
     let headers =
         [(header::CONTENT_TYPE, "text/csv; charset=utf-8"), (header::CONTENT_DISPOSITION, &file)];
-    Ok((headers, Body::from_stream(stream::iter([Ok(start)]).chain(rest))).into_response())
+    Ok((headers, Body::from_stream(place.hold(stream::iter([Ok(start)]).chain(rest))))
+        .into_response())
 }
 
 /// Get the measured facts about the members of a segment.
