@@ -120,8 +120,6 @@ pub const ERASURE_ID_BYTES_MAX: usize = 64;
 pub const ERASURE_MEMBERS_MAX: usize = 20_000;
 /// The latest messages of an erased person whose hashes outlast a restore.
 pub const ERASURE_MESSAGES_MAX: usize = 50_000;
-/// The other messages in whose texts one erasure finds its person.
-pub const ERASURE_TEXTS_MAX: u64 = 2_000;
 /// The safeguards in the preview of an erasure.
 pub const ERASURE_SAFEGUARDS_SHOWN_MAX: usize = 100;
 /// The longest period of retention.

@@ -126,3 +126,35 @@ async fn a_backup_that_keeps_the_person_is_overdue() {
     assert_eq!(server.get("/v1/erasures/e").await.1["overdue"], true);
     assert_eq!(metric(&server, overdue).await, 1.0);
 }
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_makes_no_punctual_erasure_overdue() {
+    let (mut target, clock) = (Target::new(), acquaint_testing::faults::WrongClock::build());
+    let server = target.start().await;
+    send(&server, &customer("ada")).await;
+    let point = next_point(&server).await;
+    erase(&server, "e", "user_id:ada", "forget").await;
+    target.variables.extend(clock.environment(120));
+    let restored = target.restore(&format!("--at {point}"), OPTIONS.anchors_groups).await;
+    let receipt = restored.get("/v1/erasures/e").await.1;
+    assert!(receipt["answers"]["done"].as_str() > receipt["answers"]["due"].as_str(), "{receipt}");
+    assert_eq!(receipt["overdue"], false);
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_that_has_ended_late_stays_overdue() {
+    let clock = acquaint_testing::faults::WrongClock::build();
+    let mut server = node_with(&customer("ada")).await;
+    // The removal takes half a second at least.
+    call(&server, "PUT /v1/erasures/e", json!({"keys": ["user_id:ada"]})).await;
+    server.kill_nine();
+    server.set_environment(clock.environment(120));
+    server.restart().await;
+    until_erased(&server).await;
+    let receipt = server.get("/v1/erasures/e").await.1;
+    let is_late = receipt["answers"]["done"].as_str() > receipt["answers"]["due"].as_str();
+    assert_eq!(receipt["overdue"], is_late, "{receipt}");
+    assert_eq!(metric(&server, r#"acquaint_erasures_overdue{step="answers"}"#).await, 0.0);
+}

@@ -7,6 +7,7 @@ mod erasure;
 mod exceptions;
 mod faults;
 mod joined_tables;
+mod long;
 mod others;
 mod retention;
 mod returns;

@@ -125,7 +125,7 @@ async fn a_restore_states_the_safeguards_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn exported_safeguards_serve_a_restore_from_before_the_person() {
+async fn a_restore_from_before_the_person_has_the_safeguards() {
     let (target, messages) = (Target::new(), household());
     let server = target.start().await;
     send(&server, &messages[..1]).await;
@@ -133,13 +133,7 @@ async fn exported_safeguards_serve_a_restore_from_before_the_person() {
     send(&server, &messages).await;
     let before = profiles(&server, &OTHERS).await;
     erase(&server, "e", "user_id:adelaide", "forget").await;
-    let export = String::from_utf8(server.export().await).unwrap();
-    let safeguards = export.lines().filter(|line| line.contains(r#""kind":"safeguard""#));
-
     let restored = target.restore(&format!("--at {point}"), OPTIONS.anchors_groups).await;
-    let file = restored.dir().join("safeguards.ndjson");
-    std::fs::write(&file, Vec::from_iter(safeguards).join("\n")).unwrap();
-    succeeds(at(&restored, &format!("import {}", file.display())));
     send(&restored, &messages).await;
     assert_eq!(profiles(&restored, &OTHERS).await, before);
 }

@@ -90,9 +90,9 @@ pub struct ErasureCounts {
 pub enum ErasureStatus {
     /// The request is stored, and messages are rejected. Answers can still show the person.
     Pending,
-    /// Answers are free of the person. Files or backups are not.
+    /// The profile is gone from answers. Other messages, files or backups can have the person.
     InProgress,
-    /// Files and backups are free of the person too.
+    /// Other messages, files and backups are free of the person too.
     Completed,
 }
 
@@ -119,7 +119,7 @@ pub struct ErasureBody {
     pub mode: ErasureMode,
     /// The status.
     pub status: ErasureStatus,
-    /// Whether an open step has passed its deadline.
+    /// Whether a step has missed its deadline, also if it has ended since.
     pub overdue: bool,
     /// The time of the request.
     pub requested: String,
@@ -128,8 +128,12 @@ pub struct ErasureBody {
     pub lifted: Option<String>,
     /// The amounts.
     pub counts: ErasureCounts,
-    /// The removal from answers.
+    /// The removal of the profile and its interactions from answers.
     pub answers: ErasureStepBody,
+    /// The removal of the person's addresses and numbers from all other messages.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub search: ErasureStepBody,
     /// The removal from the files of all nodes.
     pub files: ErasureStepBody,
     /// The removal from the backup. Without a backup, it ends with the removal of the rows.
@@ -144,7 +148,7 @@ pub struct ErasureBody {
 }
 
 /// A step of an erasure.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ErasureStepBody {
     /// The deadline.
     pub due: String,

@@ -34,7 +34,7 @@ fn erasure() -> ErasureRow {
             parts: [part].into(),
             shared: 4,
             interactions: 300,
-            survey: None,
+            ..ErasurePlan::default()
         },
         is_planned: true,
         progress: ErasureProgress {
@@ -44,7 +44,7 @@ fn erasure() -> ErasureRow {
             files: None,
             is_in_ledger: true,
             backups: Some(TIME),
-            claimants: Default::default(),
+            ..ErasureProgress::default()
         },
     }
 }
@@ -212,4 +212,19 @@ fn the_first_message_of_a_thing_is_frozen_and_waits_for_every_node() {
     assert_eq!(command.since(), 11);
     check_file("SettingRow.v1.things.txt", &[("things", SettingRow::Things(WORKSPACE))]);
     check_file("RegistryCommand.v1.things.txt", &[("see", command)]);
+}
+
+#[test]
+fn a_search_keeps_its_progress_and_one_that_was_cut_is_open() {
+    use acquaint_storage::codec::{decode, encode};
+    use acquaint_storage::row::TextSearch;
+
+    let mut row = erasure();
+    row.plan.survey = Some(ErasureSurvey { is_search_cut: true, ..ErasureSurvey::default() });
+    assert_eq!(decode::<ErasureRow>(&encode(&row)).unwrap().progress.search, TextSearch::Open(0));
+    for search in [TextSearch::Open(301), TextSearch::Repeated(7), TextSearch::Done(TIME)] {
+        row.progress.search = search;
+        assert_eq!(decode::<ErasureRow>(&encode(&row)).unwrap(), row);
+    }
+    check(&[("erasure", row)]);
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 import uuid
 from collections.abc import Iterable
+from datetime import datetime
 from typing import Any, Callable, cast
 
 from .models import (
@@ -59,12 +60,17 @@ class ErasureCalls:
         """Erases the person with this key, or these keys, and returns the receipt.
 
         A repetition with the same `id` erases nothing new. With `wait`, it returns once answers
-        are free of the person, or raises `TimeoutError` once that is overdue.
+        are free of the person, also the messages of others. It raises `TimeoutError` once that is
+        overdue.
         """
         path = path_of("erasures", str(uuid.uuid4()) if id is None else id)
         receipt: ErasureBody = self._request("PUT", path, body=_person(keys, mode))
-        while wait and receipt["status"] == "pending":
-            if receipt["overdue"]:
+        while wait:
+            step = receipt["answers"] if receipt["status"] == "pending" else receipt.get("search")
+            if step is None or "done" in step:
+                break
+            due = datetime.fromisoformat(step["due"].replace("Z", "+00:00"))
+            if receipt["overdue"] and due.timestamp() <= time.time():
                 raise TimeoutError(f"the erasure {receipt['id']} is overdue, and continues")
             time.sleep(POLL_PAUSE)
             receipt = self.erasure(receipt["id"])

@@ -76,6 +76,8 @@ export type * from "./options.js";
 const LOOKUP_KEYS_MAX = 1_000;
 const LOOKUP_INTERACTIONS_MAX = 5_000;
 const POLL_PAUSE_MS = 200;
+/** The seconds that a node gives an export by default. That of a person reads the whole workspace. */
+const EXPORT_S_MAX = 6 * 3600;
 const CLOSING_EVENTS = new Map<MatterKind, string>([
   ["promise", "Promise Kept"],
   ["ticket", "Ticket Solved"],
@@ -275,13 +277,13 @@ export class Client extends ExperienceCalls {
 
   /** All that is held on a person. */
   exportSubject(key: string, query: SubjectOptions = {}): Promise<SubjectBody> {
-    return this.#request("GET", profile(key, "export"), { query });
+    return this.#request("GET", profile(key, "export"), { query, wait: EXPORT_S_MAX });
   }
 
   /** The same as an HTML page that the person can read. */
   exportSubjectPage(key: string, options: SubjectOptions = {}): Promise<string> {
     const query = { ...options, format: "html" };
-    return this.#request("GET", profile(key, "export"), { query, isPage: true });
+    return this.#request("GET", profile(key, "export"), { query, isPage: true, wait: EXPORT_S_MAX });
   }
 
   /** What `erase` would remove. */
@@ -297,8 +299,12 @@ export class Client extends ExperienceCalls {
     const { id = crypto.randomUUID(), mode, wait } = options;
     const body = { keys: [keys].flat(), mode };
     let receipt = await this.#request<ErasureBody>("PUT", pathOf("erasures", id), { body });
-    while (wait && receipt.status === "pending") {
-      if (receipt.overdue) throw new Error(`the erasure ${id} is overdue, and continues`);
+    while (wait) {
+      const step = receipt.status === "pending" ? receipt.answers : receipt.search;
+      if (!step || step.done) break;
+      if (receipt.overdue && Date.parse(step.due) <= Date.now()) {
+        throw new Error(`the erasure ${id} is overdue, and continues`);
+      }
       await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
       receipt = await this.erasure(id);
     }

@@ -283,7 +283,7 @@ export interface EraseOptions {
   mode?: ErasureMode;
   /** The id of the receipt. A repetition with the same one erases nothing new. */
   id?: string;
-  /** Resolves once answers are free of the person, or rejects once that is overdue. */
+  /** Resolves once answers and other messages are free of the person, or rejects once overdue. */
   wait?: boolean;
 }
 

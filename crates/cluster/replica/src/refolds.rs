@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
-use acquaint_access::Workspace;
+use acquaint_access::{Workspace, now};
 use acquaint_api::profiles::RevocationBody;
 use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_profile::reading::Edition;
 use acquaint_storage::command::{
-    AnchorsCommand, AnchorsOutcome, Command, EDITION_COMMANDS, RevokeStatements,
+    AnchorsCommand, AnchorsOutcome, ChangeHold, Command, EDITION_COMMANDS, HoldChange,
+    RevokeStatements,
 };
 use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, Sweep};
 use acquaint_storage::{GroupId, Key, Read};
@@ -26,9 +27,23 @@ impl<R: Runtime> Replica<R> {
     /// Whether a group has a refold left, or can begin to rank consents by their certainty.
     pub fn has_refolds(&self, group: GroupId) -> Result<bool, Error> {
         Ok(match self.store.view().get::<RefoldsRow>(&Key::Refolds { group })? {
-            Some(refolds) => !refolds.sweeps.is_empty(),
+            Some(refolds) => refolds.has_work(),
             None => proposals::allowed(&self.store)? >= AnchorsCommand::Refold(None).since(),
         })
+    }
+
+    /// Releases the anchors of a group whose revisions nobody continues.
+    pub(crate) async fn release_expired_holds(&self, group: GroupId) -> Result<(), Error> {
+        let refolds: RefoldsRow =
+            self.store.view().get(&Key::Refolds { group })?.unwrap_or_default();
+        let expired = refolds.holds().filter(|(.., hold)| hold.is_expired(now()));
+        let releases = Vec::from_iter(expired.map(|(workspace, anchor, _)| {
+            AnchorsCommand::Hold(ChangeHold { workspace, anchor, change: HoldChange::Release })
+        }));
+        for command in releases {
+            proposals::propose_repeatable(&self.store, self.group(group)?, &command).await?;
+        }
+        Ok(())
     }
 
     /// Whether a group of this node has yet to read the stored interactions of a workspace by new

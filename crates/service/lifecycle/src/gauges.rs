@@ -16,7 +16,7 @@ impl Lifecycle {
                 for ((time, _), progress) in &own.open {
                     for ((open, overdue), step) in counts.iter_mut().zip(steps(*time, progress)) {
                         *open += i64::from(step.done.is_none());
-                        *overdue += i64::from(step.is_overdue(now));
+                        *overdue += i64::from(step.done.is_none() && step.is_overdue(now));
                     }
                 }
             });

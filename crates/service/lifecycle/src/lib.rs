@@ -1,7 +1,7 @@
 //! The end of personal data: erasure, retention, and the undo of an import.
 //!
 //! ```text
-//! erasure:    request ─► fence ─► plan ─┐                ┌─► traces ─► scrub, backups ─► receipt
+//! erasure:    request ─► fence ─► plan ─┐                ┌─► traces ─► search ─► scrub, backups
 //!                                       ├─► revisions ───┤
 //! retention:  policy ─► daily sweep ────┘                └─► rollups, evidence, graph, feed
 //! ```

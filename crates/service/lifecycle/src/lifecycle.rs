@@ -29,6 +29,8 @@ pub struct Lifecycle {
     pub(crate) metrics: Metrics,
     /// The work of this node on a round of the scrub.
     pub(crate) scrubbing: Mutex<Option<String>>,
+    /// The right to run erasures, which a restored node has before its eraser.
+    pub(crate) erasing: tokio::sync::Mutex<()>,
     /// The turn of a removal of evidence.
     pub(crate) removing: tokio::sync::Mutex<()>,
 }
@@ -52,6 +54,7 @@ impl Lifecycle {
             backup: Arc::clone(backup),
             metrics: Metrics::new(local.counters().registry())?,
             scrubbing: Mutex::default(),
+            erasing: tokio::sync::Mutex::default(),
             removing: tokio::sync::Mutex::default(),
         })
     }

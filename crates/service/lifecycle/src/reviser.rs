@@ -1,12 +1,18 @@
 //! Proposes changes of stored interactions, and follows them until the graph has them.
+//!
+//! An anchor that has all changes of a read, and more rows, is held until its reader has passed it.
+//! Its rollups and its evidence are then computed once, so a long history takes linear time.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_storage::command::{AnchorsCommand, Edit, Revise, Revision, StrandPlace};
-use acquaint_storage::row::{RefoldsRow, StrandRow};
+use acquaint_storage::command::{
+    AnchorsCommand, ChangeHold, Edit, HoldChange, Revise, Revision, StrandPlace,
+};
+use acquaint_storage::row::{Hold, RefoldsRow, StrandRow, Sweep};
 use acquaint_storage::{GroupId, Key, Read, Slot, codec};
 use futures::future::try_join_all;
 
@@ -28,6 +34,10 @@ pub(crate) struct Revisions {
     bytes: usize,
     /// The strands that may have no interactions afterwards.
     pub(crate) strands: BTreeSet<StrandPlace>,
+    /// The anchors that the read has changed or left, each with the end of its hold.
+    passed: BTreeMap<IdentifierId, HoldChange>,
+    /// The anchor in which the next read continues.
+    unfinished: Option<IdentifierId>,
 }
 
 impl Revisions {
@@ -41,6 +51,26 @@ impl Revisions {
             }
         }
         self.list.push(Revision { anchor, time, row, edit });
+        self.pass(anchor, false);
+    }
+
+    /// Notes that the read has left an anchor, and whether it has removed a person from all of it.
+    pub(crate) fn pass(&mut self, anchor: IdentifierId, is_erased: bool) {
+        let release = self.passed.entry(anchor).or_insert(HoldChange::Release);
+        if is_erased {
+            *release = HoldChange::ReleaseVacated;
+        }
+    }
+
+    /// Notes the anchors in which the read began and ended, if it did so within one.
+    pub(crate) fn moved_between(&mut self, from: Option<IdentifierId>, to: Option<IdentifierId>) {
+        from.into_iter().for_each(|anchor| self.pass(anchor, false));
+        self.unfinished = to;
+    }
+
+    /// The unfinished anchor, if the changes began in it too.
+    fn long_anchor(&self) -> Option<IdentifierId> {
+        self.unfinished.filter(|anchor| self.list.first().is_some_and(|one| one.anchor == *anchor))
     }
 
     pub(crate) fn is_full(&self) -> bool {
@@ -55,6 +85,9 @@ impl Lifecycle {
         workspace: WorkspaceId,
         revisions: Revisions,
     ) -> Result<BTreeSet<StrandPlace>, Error> {
+        if let Some(anchor) = revisions.long_anchor() {
+            self.hold(workspace, anchor).await?;
+        }
         for revision in &revisions.list {
             let edit = match revision.edit {
                 Edit::Erase => "erase",
@@ -64,14 +97,79 @@ impl Lifecycle {
             };
             self.metrics.revisions.with_label_values(&[edit]).inc();
         }
-        let groups = self.by_group(revisions.list, |revision| revision.anchor);
+        let Revisions { list, mut strands, mut passed, unfinished, .. } = revisions;
+        let groups = self.by_group(list, |revision| revision.anchor);
         try_join_all(groups.into_iter().map(|(group, revisions)| async move {
             let command = Revise { workspace, revisions, retracted: Vec::new() };
             self.local.propose(group, &AnchorsCommand::Revise(command)).await?;
             self.refold_down_to(group, QUEUED_MAX).await
         }))
         .await?;
-        Ok(revisions.strands)
+        // A vacated anchor that is erased must not wait for further places under it.
+        passed.retain(|anchor, release| {
+            Some(*anchor) != unfinished || *release == HoldChange::ReleaseVacated
+        });
+        for (group, passed) in self.by_group(Vec::from_iter(passed), |(anchor, _)| *anchor) {
+            let refolds = self.refolds(group).await?;
+            for (anchor, release) in passed {
+                let Some(hold) = refolds.hold(workspace, anchor) else { continue };
+                strands.extend(hold.strands.iter().map(|&strand| StrandPlace { anchor, strand }));
+                self.change_hold(workspace, anchor, release).await?;
+            }
+        }
+        Ok(strands)
+    }
+
+    /// Begins the hold of an anchor, or renews it when that is due.
+    async fn hold(&self, workspace: WorkspaceId, anchor: IdentifierId) -> Result<(), Error> {
+        let refolds = self.refolds(self.local.slot_map().group_of(Slot::of(&anchor))).await?;
+        let time = now();
+        if refolds.hold(workspace, anchor).is_none_or(|hold| hold.is_due(time)) {
+            self.change_hold(workspace, anchor, HoldChange::Begin(time)).await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn change_hold(
+        &self,
+        workspace: WorkspaceId,
+        anchor: IdentifierId,
+        change: HoldChange,
+    ) -> Result<(), Error> {
+        let group = self.local.slot_map().group_of(Slot::of(&anchor));
+        let command = AnchorsCommand::Hold(ChangeHold { workspace, anchor, change });
+        self.local.propose(group, &command).await.map(drop)
+    }
+
+    /// Releases the anchors of a workspace that are not vacated, and waits until the graph has their
+    /// changes.
+    pub(crate) async fn release_holds(&self, workspace: WorkspaceId) -> Result<(), Error> {
+        let mut revisions = Revisions::default();
+        for anchor in self.held(workspace, |hold| !hold.is_vacated()).await? {
+            revisions.pass(anchor, false);
+        }
+        let strands = self.revise(workspace, revisions).await?;
+        self.finish_revisions(workspace, strands).await
+    }
+
+    /// The anchors of a workspace with such a hold.
+    pub(crate) async fn held(
+        &self,
+        workspace: WorkspaceId,
+        is_wanted: fn(&Hold) -> bool,
+    ) -> Result<Vec<IdentifierId>, Error> {
+        let mut anchors = Vec::new();
+        for group in self.local.replica().anchors_groups() {
+            for (own, anchor, hold) in self.refolds(group).await?.holds() {
+                anchors.extend((own == workspace && is_wanted(hold)).then_some(anchor));
+            }
+        }
+        Ok(anchors)
+    }
+
+    async fn refolds(&self, group: GroupId) -> Result<RefoldsRow, Error> {
+        let row = self.local.read_rows(move |view| view.get(&Key::Refolds { group })).await?;
+        Ok(row.unwrap_or_default())
     }
 
     /// Waits until rollups and graph have all changes, then deletes the emptied strands.
@@ -124,21 +222,36 @@ impl Lifecycle {
         Ok(())
     }
 
-    /// Computes the rollups and the evidence of all revised interactions.
+    /// Computes the rollups and the evidence of all revised interactions, except in held anchors.
     pub(crate) async fn finish_refolds(&self) -> Result<(), Error> {
         let groups = self.local.replica().anchors_groups();
         try_join_all(groups.map(|group| self.refold_down_to(group, 0))).await.map(drop)
     }
 
-    async fn refold_down_to(&self, group: GroupId, queued: usize) -> Result<(), Error> {
-        loop {
-            let row =
-                self.local.read_rows(move |view| view.get::<RefoldsRow>(&Key::Refolds { group }));
-            if row.await?.is_none_or(|row| row.revised() <= queued) {
-                return Ok(());
+    /// The same until about this time, as long as such work is left. Returns whether none is.
+    pub(crate) async fn refold_until(
+        &self,
+        end: Instant,
+        is_awaited: &(dyn Fn(&Sweep) -> bool + Sync),
+    ) -> Result<bool, Error> {
+        let groups = self.local.replica().anchors_groups().map(|group| async move {
+            let is_left = |sweep: &Sweep| sweep.is_revised() && is_awaited(sweep);
+            while self.refolds(group).await?.sweeps.iter().any(is_left) {
+                if Instant::now() >= end {
+                    return Ok::<_, Error>(false);
+                }
+                self.local.replica().refold(group, None, self.local.wait_max()).await?;
             }
+            Ok(true)
+        });
+        Ok(!try_join_all(groups).await?.contains(&false))
+    }
+
+    async fn refold_down_to(&self, group: GroupId, queued: usize) -> Result<(), Error> {
+        while self.refolds(group).await?.revised() > queued {
             self.local.replica().refold(group, None, self.local.wait_max()).await?;
         }
+        Ok(())
     }
 
     /// Divides items by the groups of their anchors.

@@ -80,6 +80,8 @@ pub enum AnchorsCommand {
     RevokeAnnotations(RevokeStatements),
     /// Adds interactions of several workspaces. The outcomes have the same order.
     IngestEach(BTreeMap<WorkspaceId, Vec<IngestMessage>>),
+    /// Holds the refolds of an anchor back, or releases them.
+    Hold(super::ChangeHold),
 }
 
 /// A change of the operator facts that revoke the statements of a source.
@@ -297,7 +299,7 @@ impl Command for AnchorsCommand {
             | Self::SetSlots(_) => 1,
             Self::Refold(_) => 2,
             Self::IndexStories { .. } => 3,
-            Self::Fence(_) => 4,
+            Self::Fence(_) | Self::Hold(_) => 4,
             Self::Revise(revise) => revise.since(),
             Self::ReadOptOuts { .. } => 6,
             Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
@@ -321,6 +323,7 @@ impl Command for AnchorsCommand {
             | Self::Reemit(_)
             | Self::Refold(_)
             | Self::RevokeAnnotations(_)
+            | Self::Hold(_)
             | Self::Revise(_) => Causes::MAINTENANCE.into(),
             Self::TrimOutbox { .. }
             | Self::TrimChanges { .. }

@@ -100,6 +100,30 @@ impl Revise {
     }
 }
 
+/// A change of the [hold](crate::row::Hold) of an anchor. It can be repeated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeHold {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The anchor.
+    pub anchor: IdentifierId,
+    /// The change.
+    pub change: HoldChange,
+}
+
+/// The kind of a change of a hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HoldChange {
+    /// Begins or renews it at this time.
+    Begin(Timestamp),
+    /// Begins it without an expiry, retracts the evidence of the anchor and empties its total.
+    Vacate,
+    /// Ends it, unless the anchor is vacated.
+    Release,
+    /// Ends it in any case. The interactions that are left count again.
+    ReleaseVacated,
+}
+
 /// A change of one interaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revision {

@@ -29,7 +29,7 @@ pub use identity::{
     IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
 };
 pub use joined::{JOINED_COMMANDS, JoinedBatches, OutcomePlaces};
-pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
+pub use lifecycle::{ChangeHold, Edit, HoldChange, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
     AUDIENCE_COMMANDS, AuditLimits, AuditRecord, CLAIMANT_COMMANDS, CLAIMS_COMMANDS, COMMANDS,
     COMPUTED_COMMANDS, CONNECTOR_COMMANDS, DeliveryChange, EDITION_COMMANDS, LAYOUT_COMMANDS,

@@ -1,4 +1,4 @@
-//! The parts of an erasure that command versions 6 and 11 have added, and the encoding of its row.
+//! The survey and the claimants of an erasure, and the encoding of its row.
 //!
 //! Commands and the ledger of a backup have lists of rows, in which a row has no version of its
 //! own. So these parts follow a tag in the place of the flag `is_planned`, and a row without them
@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::{IdentifierId, StrandId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{ErasurePlan, ErasureProgress, ErasureRow};
+use super::{ErasurePlan, ErasureProgress, ErasureRow, TextSearch};
 use crate::codec::{Stored, broken, decode_body};
 use crate::{Error, InteractionId};
 
@@ -24,11 +24,11 @@ pub struct ErasureSurvey {
     pub refusals: BTreeSet<String>,
     /// The identifiers in the person's messages that stay.
     pub kept: BTreeMap<IdentifierId, KeptIdentifier>,
-    /// The anchors and strands of other messages that have the person in their texts.
+    /// Retired: the anchors and strands of other messages that have the person in their texts.
     pub texts: BTreeSet<(IdentifierId, StrandId)>,
-    /// Those of these messages that the person has sent as a guest.
+    /// Retired: those of these messages that the person has sent as a guest.
     pub guest_messages: BTreeSet<InteractionId>,
-    /// Whether a limit has ended the search of texts.
+    /// Retired: whether a limit has ended the search of texts.
     pub is_search_cut: bool,
     /// The number of messages that only lose the identifiers of the person.
     pub mentions: u64,
@@ -79,21 +79,30 @@ impl From<InteractionId> for MessagePrefix {
 
 /// The first two variants have the bytes of `false` and `true`.
 #[derive(Serialize, Deserialize)]
-enum Planning<S, C> {
+enum Planning<S, C, F> {
     Open,
     Final,
     Surveyed(bool, S),
     Claimed(bool, Option<S>, C),
+    Searched(bool, Option<S>, C, TextSearch, F),
 }
 
-/// Version 1 had no survey, and version 2 no claimants.
+impl ErasureRow {
+    fn needs_version_4(&self) -> bool {
+        self.progress.search != TextSearch::Unrecorded || !self.plan.safeguards.is_empty()
+    }
+}
+
+/// Version 1 had no survey, version 2 no claimants, and version 3 neither the progress of the search
+/// nor safeguards.
 impl Stored for ErasureRow {
     const NAME: &'static str = "ErasureRow";
-    const VERSION: u8 = 3;
+    const VERSION: u8 = 4;
 
     fn version(&self) -> u8 {
         match self.plan.survey {
-            _ if self.has_claimants() => Self::VERSION,
+            _ if self.needs_version_4() => Self::VERSION,
+            _ if self.has_claimants() => 3,
             Some(_) => 2,
             None => 1,
         }
@@ -101,8 +110,8 @@ impl Stored for ErasureRow {
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
         match version {
-            1 | 2 => decode_body(Self::NAME, version, body),
-            _ => Err(broken::<Self>(version, "expected version 1 to 3".to_owned())),
+            1..=3 => decode_body(Self::NAME, version, body),
+            _ => Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
         }
     }
 }
@@ -122,6 +131,16 @@ impl Serialize for ErasureRow {
             progress,
         } = self;
         let planning = match &plan.survey {
+            survey if self.needs_version_4() => {
+                let ErasureProgress { claimants, search, .. } = progress;
+                Planning::Searched(
+                    *is_planned,
+                    survey.as_ref(),
+                    claimants,
+                    *search,
+                    &plan.safeguards,
+                )
+            }
             survey if self.has_claimants() => {
                 Planning::Claimed(*is_planned, survey.as_ref(), &progress.claimants)
             }
@@ -138,16 +157,25 @@ impl<'de> Deserialize<'de> for ErasureRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (workspace, id, revision, keys, suppresses, time, lifted, plan, planning, progress) =
             Deserialize::deserialize(deserializer)?;
-        let (is_planned, survey, claimants) = match planning {
-            Planning::Open => (false, None, None),
-            Planning::Final => (true, None, None),
-            Planning::Surveyed(is_planned, survey) => (is_planned, Some(survey), None),
+        let (is_planned, survey, claimants, latest) = match planning {
+            Planning::Open => (false, None, None, None),
+            Planning::Final => (true, None, None, None),
+            Planning::Surveyed(is_planned, survey) => (is_planned, Some(survey), None, None),
             Planning::Claimed(is_planned, survey, claimants) => {
-                (is_planned, survey, Some(claimants))
+                (is_planned, survey, Some(claimants), None)
+            }
+            Planning::Searched(is_planned, survey, claimants, search, safeguards) => {
+                (is_planned, survey, Some(claimants), Some((search, safeguards)))
             }
         };
-        let progress = ErasureProgress { claimants: claimants.unwrap_or_default(), ..progress };
-        let plan = ErasurePlan { survey, ..plan };
+        // A search that a limit has cut short is still to do.
+        let is_cut = survey.as_ref().is_some_and(|survey: &ErasureSurvey| survey.is_search_cut);
+        let (search, safeguards) = latest.unwrap_or_default();
+        let is_open = is_cut && search == TextSearch::Unrecorded;
+        let search = if is_open { TextSearch::Open(0) } else { search };
+        let claimants = claimants.unwrap_or_default();
+        let progress = ErasureProgress { claimants, search, ..progress };
+        let plan = ErasurePlan { survey, safeguards, ..plan };
         Ok(Self {
             workspace,
             id,

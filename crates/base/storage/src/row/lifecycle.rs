@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::Scope;
+use acquaint_identity::{Fact, FactId, Scope};
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
@@ -72,6 +72,28 @@ pub struct ErasurePlan {
     /// Absent if the erasure began before command version 6. The row encodes it.
     #[serde(skip)]
     pub survey: Option<ErasureSurvey>,
+    /// The safeguards that the removal has stated. A restored point from before the person's
+    /// messages does not lead to them. The row encodes them.
+    #[serde(skip)]
+    pub safeguards: BTreeMap<FactId, Fact>,
+}
+
+impl ErasurePlan {
+    /// Adds what a later version of the same plan has learned during the removal and the search.
+    pub fn add_later(&mut self, later: Self) {
+        self.safeguards.extend(later.safeguards);
+        if let (Some(survey), Some(later)) = (&mut self.survey, later.survey) {
+            for (anchor, messages) in later.messages {
+                survey.messages.entry(anchor).or_default().extend(messages);
+            }
+        }
+    }
+
+    /// Drops what only a repetition of the removal needs.
+    pub fn retire(&mut self) {
+        self.parts.clear();
+        self.safeguards.clear();
+    }
 }
 
 /// An identifier of the erased person alone.
@@ -118,19 +140,82 @@ pub struct ErasureProgress {
     /// The profiles that may be the person, and are left out. The row encodes them.
     #[serde(skip)]
     pub claimants: Claimants,
+    /// The search of other messages. The row encodes it.
+    #[serde(skip)]
+    pub search: TextSearch,
+}
+
+/// The search of all messages of a workspace for the addresses of an erased person.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TextSearch {
+    /// It has no progress of its own: the removal is pending, or has included the search.
+    #[default]
+    Unrecorded,
+    /// It continues at this slot.
+    Open(u16),
+    /// The same after a restore. The node does not serve before its end.
+    Repeated(u16),
+    /// It ended at this time.
+    Done(Timestamp),
+    /// Its repetition after a restore ended at this time.
+    DoneAgain(Timestamp),
+}
+
+impl TextSearch {
+    /// The first slot that is not searched, if any is left.
+    pub fn slot(self) -> Option<u16> {
+        match self {
+            Self::Open(slot) | Self::Repeated(slot) => Some(slot),
+            Self::Unrecorded | Self::Done(_) | Self::DoneAgain(_) => None,
+        }
+    }
+
+    /// Whether a restore has begun it again, and with it the removal.
+    pub fn is_repetition(self) -> bool {
+        matches!(self, Self::Repeated(_) | Self::DoneAgain(_))
+    }
+
+    /// Records its end.
+    pub fn finish(&mut self, time: Timestamp) {
+        *self = if self.is_repetition() { Self::DoneAgain(time) } else { Self::Done(time) };
+    }
+
+    /// Records that the slots before this one are searched.
+    pub fn advance_to(&mut self, reached: u16) {
+        if let Self::Open(slot) | Self::Repeated(slot) = self {
+            *slot = reached.max(*slot);
+        }
+    }
 }
 
 impl ErasureProgress {
     /// Whether no step is left.
     pub fn is_complete(&self) -> bool {
-        self.files.is_some() && self.backups.is_some() && !self.claimants.are_open()
+        self.files.is_some()
+            && self.backups.is_some()
+            && self.searched().is_some()
+            && !self.claimants.are_open()
+    }
+
+    /// The time since which other messages are free of the person.
+    pub fn searched(&self) -> Option<Timestamp> {
+        match self.search {
+            TextSearch::Unrecorded => self.answers,
+            TextSearch::Open(_) | TextSearch::Repeated(_) => None,
+            TextSearch::Done(time) | TextSearch::DoneAgain(time) => Some(time),
+        }
     }
 
     /// The progress after a restore, which repeats every step.
     #[must_use]
     pub fn restarted(&self) -> Self {
         let claimants = self.claimants.clone();
-        Self { is_in_ledger: self.is_in_ledger, claimants, ..Self::default() }
+        Self {
+            is_in_ledger: self.is_in_ledger,
+            claimants,
+            search: TextSearch::Repeated(0),
+            ..Self::default()
+        }
     }
 }
 

@@ -13,6 +13,7 @@ mod erasure_survey;
 mod experience;
 mod feed;
 mod first_transitions;
+mod hold;
 mod identity;
 mod layout;
 mod lifecycle;
@@ -40,11 +41,12 @@ pub use feed::{
     FeedCursor, FeedEntryRow,
 };
 pub use first_transitions::{FirstStandingsRow, FirstTransitionsRow};
+pub use hold::Hold;
 pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
-    RefusalSweepRow, RetentionRow, ScrubRow, UndoRow,
+    RefusalSweepRow, RetentionRow, ScrubRow, TextSearch, UndoRow,
 };
 pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{

@@ -7,7 +7,7 @@ use acquaint_profile::rollup::StorySum;
 use acquaint_profile::{IdentifierId, Rollup, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::stored;
+use super::{Hold, stored};
 use crate::codec::{Stored, broken, decode_body, extended};
 use crate::{Error, InteractionId};
 
@@ -24,10 +24,25 @@ pub struct RefoldsRow {
 impl RefoldsRow {
     /// The number of revised anchors and strands whose rows are not computed again yet.
     pub fn revised(&self) -> usize {
-        let is_revised = |sweep: &&Sweep| {
-            matches!(sweep.selection, Selection::RevisedAnchor | Selection::RevisedStrand(..))
-        };
-        self.sweeps.iter().filter(is_revised).count()
+        self.sweeps.iter().filter(|sweep| sweep.is_revised()).count()
+    }
+
+    /// Whether a command can continue any of the work.
+    pub fn has_work(&self) -> bool {
+        self.sweeps.iter().any(|sweep| !sweep.is_held())
+    }
+
+    /// The held anchors.
+    pub fn holds(&self) -> impl Iterator<Item = (WorkspaceId, IdentifierId, &Hold)> {
+        self.sweeps.iter().filter_map(|sweep| match &sweep.selection {
+            Selection::Held(hold) => Some((sweep.workspace, sweep.anchor?, hold)),
+            _ => None,
+        })
+    }
+
+    /// The hold of an anchor.
+    pub fn hold(&self, workspace: WorkspaceId, anchor: IdentifierId) -> Option<&Hold> {
+        self.holds().find(|held| (held.0, held.1) == (workspace, anchor)).map(|(.., hold)| hold)
     }
 
     /// The revocation of the statements of a source.
@@ -62,6 +77,18 @@ pub struct Sweep {
     pub anchor: Option<IdentifierId>,
 }
 
+impl Sweep {
+    /// Whether it computes the rows of one revised anchor or strand.
+    pub fn is_revised(&self) -> bool {
+        matches!(self.selection, Selection::RevisedAnchor | Selection::RevisedStrand(..))
+    }
+
+    /// Whether it waits for a release.
+    pub fn is_held(&self) -> bool {
+        matches!(self.selection, Selection::Held(_))
+    }
+}
+
 /// The anchors that a sweep refolds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Selection {
@@ -79,6 +106,8 @@ pub enum Selection {
     OptOuts,
     /// All of them, for the annotations of this source. No rollup shows which have one.
     Annotations(String),
+    /// None, until the anchor of the sweep is released.
+    Held(Hold),
 }
 
 impl Selection {

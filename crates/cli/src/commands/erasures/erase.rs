@@ -46,7 +46,7 @@ pub(crate) struct Arguments {
     /// Only show what would be erased
     #[arg(long, visible_alias = "dry-run", conflicts_with_all = ["yes", "wait"])]
     preview: bool,
-    /// Wait until answers are free of the person
+    /// Wait until answers are free of the person, also the messages of others
     #[arg(long)]
     wait: bool,
     /// Print the preview or the signed receipt as JSON; for a file, one on each line
@@ -207,7 +207,9 @@ async fn answered(client: &Client, job: &Job) -> anyhow::Result<ErasureBody> {
     loop {
         let receipt = patiently(|| client.erasure(&job.id)).await;
         let receipt = receipt.with_context(|| format!("cannot follow the erasure {}", job.id))?;
-        if receipt.status != ErasureStatus::Pending {
+        // A node that has no search of its own gives it no deadline.
+        let is_searching = receipt.search.done.is_none() && !receipt.search.due.is_empty();
+        if receipt.status != ErasureStatus::Pending && !is_searching {
             return Ok(receipt);
         }
         tokio::time::sleep(POLL_PAUSE).await;

@@ -40,6 +40,7 @@ pub(super) fn receipt(body: &ErasureBody) -> String {
     line("requested", minute(&body.requested));
     line("extent", counts(&body.counts));
     line("answers", step(&body.answers));
+    line("search", step(&body.search));
     line("files", step(&body.files));
     for node in &body.nodes {
         let open = if node.removed { "removed without a scrub" } else { "not scrubbed yet" };

@@ -13,13 +13,20 @@ impl Offline {
     pub(super) fn add_erasures(&self, ledger: Vec<ErasureRow>) -> Result<u64, Error> {
         let (mut batch, mut added) = (self.store.batch(GroupId::Registry), 0);
         for row in ledger {
-            let known = batch.get::<ErasureRow>(&row.key())?;
-            if batch.contains(&Key::Workspace { id: row.workspace })?
-                && known.is_none_or(|known| !known.is_planned)
-            {
-                let progress = ErasureProgress { is_in_ledger: true, ..row.progress.restarted() };
-                batch.put(&row.key(), &ErasureRow { progress, ..row });
-                added += 1;
+            if !batch.contains(&Key::Workspace { id: row.workspace })? {
+                continue;
+            }
+            match batch.get::<ErasureRow>(&row.key())?.filter(|known| known.is_planned) {
+                Some(mut known) => {
+                    known.plan.add_later(row.plan);
+                    batch.put(&known.key(), &known);
+                }
+                None => {
+                    let progress =
+                        ErasureProgress { is_in_ledger: true, ..row.progress.restarted() };
+                    batch.put(&row.key(), &ErasureRow { progress, ..row });
+                    added += 1;
+                }
             }
         }
         batch.commit()?;

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{SLOT_MAP, proposals};
-use acquaint_storage::command::{AnchorsCommand, Command};
+use acquaint_storage::command::{AnchorsCommand, ChangeHold, Command, HoldChange};
 use acquaint_storage::row::{ReadingRow, RefoldsRow, SettingRow, StoredBytesRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Read, Slot, SlotMap};
 
@@ -22,6 +22,10 @@ impl Offline {
         let command = AnchorsCommand::Refold(None);
         let is_allowed = proposals::allowed(&self.store)? >= command.since();
         for group in self.current.clone() {
+            for (workspace, anchor, _) in self.refolds(group)?.unwrap_or_default().holds() {
+                let release = ChangeHold { workspace, anchor, change: HoldChange::ReleaseVacated };
+                self.apply(group, &AnchorsCommand::Hold(release))?;
+            }
             let mut is_due = is_allowed || self.refolds(group)?.is_some();
             while is_due {
                 self.apply(group, &command)?;

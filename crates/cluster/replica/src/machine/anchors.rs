@@ -113,6 +113,7 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::Annotate(command) => refold::annotate(at, command, &mut output, batch)?,
             AnchorsCommand::Fence(marks) => self.fence.add(marks, batch)?,
             AnchorsCommand::Revise(command) => refold::revise(at, command, &mut output, batch)?,
+            AnchorsCommand::Hold(command) => refold::change_hold(at, command, &mut output, batch)?,
             AnchorsCommand::IndexStories { workspace, aliases } => {
                 refold::index_stories(workspace, &aliases, batch)?
             }

@@ -35,7 +35,11 @@ impl Worker for Refolder {
         };
         let mut progress = Progress::Idle;
         for group in replica.anchors_groups() {
-            if replica.group(group)?.is_leader() && replica.has_refolds(group)? {
+            if !replica.group(group)?.is_leader() {
+                continue;
+            }
+            replica.release_expired_holds(group).await?;
+            if replica.has_refolds(group)? {
                 replica.refold(group, None, PAGE_TIMEOUT).await?;
                 progress = Progress::More;
             }

@@ -14,7 +14,8 @@ use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, WorkspaceId};
 use acquaint_storage::row::Claimants;
 
-use super::{CHANGE_ATTEMPTS, check_id, without_reason};
+use super::stored::CHANGE_ATTEMPTS;
+use super::{check_id, without_reason};
 use crate::{Lifecycle, rows};
 
 const DISMISSED: &str = "An operator has declared the profiles that only a page connects with the person to be other people. They are not erased.";
@@ -48,7 +49,7 @@ impl Lifecycle {
                 }
                 row.progress.claimants = Claimants { is_dismissed: true, ..Claimants::default() };
                 if row.progress.is_complete() {
-                    row.plan.parts.clear();
+                    row.plan.retire();
                 }
                 self.save(&mut [row]).await?;
             }

@@ -1,30 +1,29 @@
-//! Runs pending erasures, many at a time, until answers are free of their people.
+//! Runs erasures, many at a time, until answers and other messages are free of their people.
 //!
 //! A plan is final before the first removal, and is never made again: the days of a person on a
 //! shared tablet would by then belong to the partner.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::now;
 use acquaint_api::cluster::Consistency;
-use acquaint_api::limits::ERASURE_MEMBERS_MAX;
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{ErasurePlace, Progress, ReadGuarantee, Worker};
-use acquaint_storage::command::{AnchorsCommand, LifecycleCommand};
-use acquaint_storage::row::{ErasurePlan, ErasureProgress, ErasureRow, FenceRow};
-use acquaint_storage::{GroupId, Key, Read};
-use futures::future::{BoxFuture, try_join_all};
+use acquaint_storage::GroupId;
+use acquaint_storage::command::AnchorsCommand;
+use acquaint_storage::row::{ErasureProgress, ErasureRow, FenceRow, TextSearch};
+use futures::future::try_join_all;
 use tokio::time::timeout;
 
 use super::plan::Person;
+use super::removal::Removal;
+use super::stored::place;
 use super::survey;
+use super::turns::Turns;
 use crate::Lifecycle;
 
-/// The erasures that run together.
-pub(super) const BATCH_ERASURES: usize = 256;
 /// The pause between two looks for a new leadership.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// The time of other nodes to write their last audit records and transitions about a person.
@@ -33,12 +32,15 @@ const LAST_TRACES: Duration = Duration::from_millis(500);
 const LEDGER_WAIT: Duration = Duration::from_secs(2);
 
 /// The worker that runs erasures on the leader of the registry.
-pub struct Eraser(Arc<Lifecycle>);
+pub struct Eraser {
+    lifecycle: Arc<Lifecycle>,
+    turns: Turns,
+}
 
 impl Eraser {
     /// Creates the worker.
     pub fn new(lifecycle: &Arc<Lifecycle>) -> Self {
-        Self(Arc::clone(lifecycle))
+        Self { lifecycle: Arc::clone(lifecycle), turns: Turns::default() }
     }
 }
 
@@ -48,18 +50,29 @@ impl Worker for Eraser {
     }
 
     async fn work(&mut self) -> Result<Progress, Error> {
-        if !self.0.leads() {
+        if !self.lifecycle.leads() {
+            self.turns = Turns::default();
             return Ok(Progress::Standby);
-        } else if !self.0.has_pending() {
+        } else if !self
+            .lifecycle
+            .local
+            .workspaces()
+            .erasures()
+            .any_open(|one| one.searched().is_none())
+        {
             return Ok(Progress::Idle);
         }
-        self.0.erase_pending().await?;
-        Ok(Progress::More)
+        let _erasing = self.lifecycle.erasing.lock().await;
+        self.lifecycle.erasure_round(&mut self.turns).await?;
+        let is_pending = |one: &ErasureProgress| one.answers.is_none();
+        let has_pending = self.lifecycle.local.workspaces().erasures().any_open(is_pending);
+        Ok(if self.turns.is_resting() && !has_pending { Progress::Idle } else { Progress::More })
     }
 
     async fn wait(&mut self) {
         // Either end of the wait begins the next round.
-        let _ = timeout(INTERVAL, self.0.local.workspaces().erasures().changed.notified()).await;
+        let _ = timeout(INTERVAL, self.lifecycle.local.workspaces().erasures().changed.notified())
+            .await;
     }
 }
 
@@ -69,8 +82,12 @@ impl Lifecycle {
     pub async fn catch_up_with_erasures(&self, is_alone: bool) -> Result<(), Error> {
         if self.local.workspaces().erasures().any_open(|progress| progress.files.is_none()) {
             self.local.catch_up().await?;
-            while is_alone && self.local.row().generation > 0 && self.has_pending() {
-                self.erase_pending().await?;
+            if is_alone && self.local.row().generation > 0 {
+                let _erasing = self.erasing.lock().await;
+                let mut turns = Turns::default();
+                while self.has_pending() {
+                    self.erasure_round(&mut turns).await?;
+                }
             }
             if self.local.row().generation > 0 && self.has_layout() {
                 self.wait_for_pending().await?;
@@ -103,39 +120,29 @@ impl Lifecycle {
     /// Waits until this node no longer shows the people of the erasures that are pending now.
     async fn wait_for_pending(&self) -> Result<(), Error> {
         for workspace in self.local.workspaces().all() {
-            self.wait_for_earlier(workspace.id, |progress| progress.answers.is_some()).await?;
+            self.wait_for_earlier(workspace.id, |progress| !delays_start(progress)).await?;
         }
         self.local.catch_up().await.map(drop)
     }
 
+    /// Whether an erasure of a workspace has not finished its removal.
+    pub(crate) fn is_erasing(&self, workspace: WorkspaceId) -> bool {
+        let erasures = self.local.workspaces().erasures();
+        erasures.read(workspace, |own| own.open.values().any(|one| one.answers.is_none()))
+            == Some(true)
+    }
+
     fn has_pending(&self) -> bool {
-        self.local.workspaces().erasures().any_open(|progress| progress.answers.is_none())
+        self.local.workspaces().erasures().any_open(delays_start)
     }
 
-    /// Runs the oldest erasures of each workspace. A failure in one stops no other.
-    fn erase_pending(&self) -> BoxFuture<'_, Result<(), Error>> {
-        Box::pin(async {
-            let mut result = Ok(());
-            for workspace in self.local.workspaces().all() {
-                let places = self.local.workspaces().erasures().read(workspace.id, |own| {
-                    let pending =
-                        own.open.iter().filter(|(_, progress)| progress.answers.is_none());
-                    Vec::from_iter(pending.map(|(place, _)| *place).take(BATCH_ERASURES))
-                });
-                if let Some(places) = places.filter(|places| !places.is_empty()) {
-                    result = result.and(self.erase_batch(workspace.id, places).await);
-                }
-            }
-            result
-        })
-    }
-
-    async fn erase_batch(
+    /// Makes the plans of the first of these erasures final. `None` if that needs another round.
+    pub(super) async fn prepare(
         &self,
         workspace: WorkspaceId,
-        places: Vec<ErasurePlace>,
-    ) -> Result<(), Error> {
-        let mut rows = self.load(workspace, places).await?;
+        mut places: Vec<ErasurePlace>,
+    ) -> Result<Option<Vec<ErasureRow>>, Error> {
+        let mut rows = self.load_next(workspace, &mut places).await?;
         self.fence(workspace, &rows).await?;
         self.settle(workspace).await?;
         if rows.iter().any(|row| !row.is_planned) {
@@ -145,28 +152,63 @@ impl Lifecycle {
             rows = self.complete_plans(workspace, rows).await?;
             // The next round fences new marks, or reads the plans of another leader.
             if !self.save(&mut rows).await? || marks(&rows) > before {
-                return Ok(());
+                return Ok(None);
             }
         }
         // The tracker repeats a failed attempt, and reports its error.
         let _ = timeout(LEDGER_WAIT, self.add_to_ledger(&mut rows)).await;
-        let turn = self.safeguard_erasures(workspace, &rows).await?;
-        self.remove(workspace, rows.clone()).await?;
-        self.end_turn(turn).await?;
+        Ok(Some(rows))
+    }
+
+    /// Continues a removal for about this time. Returns whether answers are free of its people.
+    pub(super) async fn continue_erasures(
+        &self,
+        removal: &mut Removal,
+        time: Duration,
+    ) -> Result<bool, Error> {
+        if !self.continue_removal(removal, time).await? {
+            return Ok(false);
+        }
+        let (workspace, rows) = (removal.workspace, removal.erasures());
+        let is_searched = self.search_at_once(workspace, rows).await?;
         self.trim_outboxes().await?;
         tokio::join!(self.wait_for_search(), tokio::time::sleep(LAST_TRACES));
-        self.blank_traces(workspace, rows.clone()).await?;
+        self.blank_traces(workspace, rows.to_vec()).await?;
+        self.record_removal(workspace, rows, is_searched).await?;
+        tracing::info!(
+            workspace = workspace.0,
+            erasures = rows.len(),
+            "erased people from all answers"
+        );
+        Ok(true)
+    }
+
+    async fn record_removal(
+        &self,
+        workspace: WorkspaceId,
+        removed: &[ErasureRow],
+        is_searched: bool,
+    ) -> Result<(), Error> {
         let milestones = self.milestones(workspace).await?;
-        for row in &mut rows {
-            row.progress.answers.get_or_insert(now().max(row.time));
-            milestones.apply(&self.backup, &mut row.progress);
-        }
-        if self.save(&mut rows).await? {
-            tracing::info!(
-                workspace = workspace.0,
-                erasures = rows.len(),
-                "erased people from all answers"
-            );
+        let mut places = Vec::from_iter(removed.iter().map(place));
+        while !places.is_empty() {
+            let mut rows = self.load_next(workspace, &mut places).await?;
+            for row in &mut rows {
+                // The ledger lacks what the removal and the search have added to the plan.
+                row.progress.is_in_ledger = removed.iter().any(|before| {
+                    before.progress.is_in_ledger && before.id == row.id && before.plan == row.plan
+                });
+                let time = *row.progress.answers.get_or_insert(now().max(row.time));
+                if is_searched {
+                    row.progress.search.finish(time);
+                } else if row.progress.search == TextSearch::Unrecorded {
+                    row.progress.search = TextSearch::Open(0);
+                }
+                milestones.apply(&self.backup, &mut row.progress);
+            }
+            let _ = timeout(LEDGER_WAIT, self.add_to_ledger(&mut rows)).await;
+            // If another change came first, the erasure stays pending, and its removal is repeated.
+            self.save(&mut rows).await?;
         }
         Ok(())
     }
@@ -176,7 +218,6 @@ impl Lifecycle {
         workspace: WorkspaceId,
         mut rows: Vec<ErasureRow>,
     ) -> Result<Vec<ErasureRow>, Error> {
-        let slots = *self.local.slot_map();
         self.read(workspace, move |context| {
             let mut open = Vec::from_iter(rows.iter_mut().filter(|row| !row.is_planned));
             for row in &mut open {
@@ -188,38 +229,10 @@ impl Lifecycle {
                     Err(error) => return Err(error),
                 }
             }
-            survey::complete(context, &slots, &mut open)?;
+            survey::complete(context, &mut open)?;
             Ok(rows)
         })
         .await
-    }
-
-    /// Reads as many of these erasures as fit into a command.
-    pub(super) async fn load(
-        &self,
-        workspace: WorkspaceId,
-        places: Vec<ErasurePlace>,
-    ) -> Result<Vec<ErasureRow>, Error> {
-        self.read(workspace, move |context| {
-            let (mut rows, mut members) = (Vec::new(), 0);
-            for (_, id) in places {
-                if members < ERASURE_MEMBERS_MAX
-                    && let Some(row) =
-                        context.view.get::<ErasureRow>(&Key::Erasure { workspace, id })?
-                {
-                    members += size(&row.plan);
-                    rows.push(row);
-                }
-            }
-            Ok(rows)
-        })
-        .await
-    }
-
-    /// Stores the next revisions of erasures. Returns false if one has changed meanwhile.
-    pub(super) async fn save(&self, rows: &mut [ErasureRow]) -> Result<bool, Error> {
-        rows.iter_mut().for_each(|row| row.revision += 1);
-        self.register(LifecycleCommand::SaveErasures(rows.to_vec())).await
     }
 
     /// Gives the present marks of these erasures to every anchors group.
@@ -253,11 +266,7 @@ impl Lifecycle {
     }
 }
 
-/// The size of a plan in members. The hash of a message has a quarter of their bytes.
-fn size(plan: &ErasurePlan) -> usize {
-    let surveyed = plan.survey.iter().map(|survey| {
-        let messages: usize = survey.messages.values().map(BTreeSet::len).sum();
-        messages / 4 + survey.kept.len() + survey.texts.len() + survey.guest_messages.len()
-    });
-    plan.parts.len() + plan.own.len() + surveyed.sum::<usize>()
+/// Whether a restored node must not serve yet.
+fn delays_start(progress: &ErasureProgress) -> bool {
+    progress.answers.is_none() || matches!(progress.search, TextSearch::Repeated(_))
 }

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
+use acquaint_api::limits::ERASURE_MESSAGES_MAX;
 use acquaint_error::Error;
 use acquaint_profile::{Namespaces, WorkspaceId};
-use acquaint_query::erased::SEARCHED_BYTES_MAX;
 use acquaint_storage::View;
 use acquaint_storage::command::AnnotatorRow;
 use acquaint_storage::row::{ErasurePlan, ErasureSurvey, KeptIdentifier};
@@ -43,10 +42,9 @@ pub(super) fn of_model(workspace: WorkspaceId, view: &View<'_>) -> Result<Option
 }
 
 /// The omissions in the counts of a preview.
-pub(super) fn of_preview(plan: &ErasurePlan, lacks_revoked: bool) -> impl Iterator<Item = String> {
-    let is_searched = plan.survey.as_ref().is_some_and(|survey| !survey.is_search_cut);
-    let texts = is_searched.then_some(UNCOUNTED_TEXTS);
-    texts.into_iter().chain(lacks_revoked.then_some(UNCOUNTED_REVOKED)).map(str::to_owned)
+pub(super) fn of_preview(lacks_revoked: bool) -> impl Iterator<Item = String> {
+    let revoked = lacks_revoked.then_some(UNCOUNTED_REVOKED);
+    [UNCOUNTED_TEXTS].into_iter().chain(revoked).map(str::to_owned)
 }
 
 fn of_survey(survey: &ErasureSurvey, namespaces: &Namespaces) -> Vec<String> {
@@ -60,10 +58,7 @@ fn of_survey(survey: &ErasureSurvey, namespaces: &Namespaces) -> Vec<String> {
     if let mentions @ 1.. = survey.mentions {
         sentences.push(format!("Messages of other or unknown customers that name the person: {mentions}. They lose the identifier, and keep their other values, such as a name or a postal address."));
     }
-    sentences.push(match survey.is_search_cut {
-        true => format!("The properties and texts of other messages are not all searched: the workspace exceeds {} MiB of interactions, or more than {ERASURE_TEXTS_MAX} of them have the person. A message that has the person only among its properties can stay, such as an order as a guest.", SEARCHED_BYTES_MAX >> 20),
-        false => SEARCHED.to_owned(),
-    });
+    sentences.push(SEARCHED.to_owned());
     if survey.lacks_messages {
         sentences.push(format!("The ledger has the hashes of the latest {ERASURE_MESSAGES_MAX} messages. After a restore to a time before the others, a replay of these is rejected only by their times."));
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{Day, Scope};
+use acquaint_identity::Scope;
 use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::row::ErasurePlan;
 
@@ -36,11 +36,6 @@ impl Extent {
     /// Whether the person has any days of a strand.
     pub(super) fn touches(&self, strand: Strand) -> bool {
         self.scopes(strand).next().is_some()
-    }
-
-    /// Whether the person has this day of a strand.
-    pub(super) fn has_day(&self, strand: Strand, day: Day) -> bool {
-        self.scopes(strand).any(|scope| scope.contains(day))
     }
 
     fn scopes(&self, (anchor, strand): Strand) -> impl Iterator<Item = &Scope> {

@@ -5,6 +5,7 @@ pub(crate) mod eraser;
 mod exceptions;
 mod extent;
 pub(crate) mod facts;
+mod found;
 mod kept;
 mod mention;
 pub(crate) mod plan;
@@ -12,8 +13,11 @@ pub(crate) mod progress;
 pub(crate) mod receipt;
 mod removal;
 mod revoked;
+mod search;
+mod stored;
 mod survey;
 mod traces;
+mod turns;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -35,14 +39,13 @@ use acquaint_storage::{Key, NameHash, Read};
 use self::plan::Person;
 use self::progress::Scrubs;
 use self::receipt::Receipts;
+use self::stored::CHANGE_ATTEMPTS;
 use crate::Lifecycle;
 
 /// The default and the largest number of receipts in a page.
 const PAGE: (usize, usize) = (100, 1_000);
 /// The time after a removal in which a receipt waits for the search index of its node.
 const RECENT_MS: i64 = 60_000;
-/// The attempts to change an erasure while the leader records progress.
-const CHANGE_ATTEMPTS: usize = 4;
 
 impl Lifecycle {
     /// The preview of an erasure.
@@ -63,7 +66,7 @@ impl Lifecycle {
             || plan.own.values().any(|own| !own.is_suppressible);
         let mut exceptions = Vec::from_iter(claimants::exceptions(&claimants));
         exceptions.extend(exceptions::of_plan(&plan, forgets, &workspace.namespaces));
-        exceptions.extend(exceptions::of_preview(&plan, lacks_revoked));
+        exceptions.extend(exceptions::of_preview(lacks_revoked));
         exceptions.extend(exceptions::of_model(workspace.id, &self.local.store().view())?);
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
         let safeguards = self.preview_safeguards(caller, (plan.clone(), time), may_read).await?;
@@ -228,10 +231,9 @@ impl Lifecycle {
 
     async fn person(&self, caller: &Caller, keys: Vec<ProfileKey>) -> Result<Person, Error> {
         self.local.catch_up().await?;
-        let slots = *self.local.slot_map();
         let read = self.query.read_for_write(caller, move |context| {
             let mut person = Person::of(context, &keys)?;
-            survey::of_request(context, &slots, &mut person)?;
+            survey::of_request(context, &mut person)?;
             Ok(person)
         });
         let mut person = read.await?;
@@ -254,7 +256,8 @@ impl Lifecycle {
     }
 
     async fn receipt(&self, row: ErasureRow) -> Result<ErasureBody, Error> {
-        if row.progress.answers.is_some_and(|done| now().0 - done.0 < RECENT_MS) {
+        let removed = row.progress.answers.max(row.progress.searched());
+        if removed.is_some_and(|done| now().0 - done.0 < RECENT_MS) {
             self.local.barrier().await?;
             self.wait_for_search().await;
         }

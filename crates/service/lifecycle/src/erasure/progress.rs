@@ -12,10 +12,11 @@ use acquaint_identity::{Reader, RowKey};
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::members::{FIRST_NODE, members};
 use acquaint_replica::{Progress, Worker, scrubs};
-use acquaint_storage::row::{BackupRow, ErasureProgress, ErasureRow, FeedCursor, ScrubRow};
+use acquaint_storage::command::HoldChange;
+use acquaint_storage::row::{BackupRow, ErasureProgress, ErasureRow, FeedCursor, Hold, ScrubRow};
 use acquaint_storage::{Graph, GroupId, View};
 
-use super::eraser::BATCH_ERASURES;
+use super::stored::BATCH_ERASURES;
 use crate::Lifecycle;
 
 /// The pause between two passes through the open erasures.
@@ -70,7 +71,7 @@ pub(super) struct Milestones {
 impl Milestones {
     /// Advances an erasure whose removal ended before the state was read.
     pub(super) fn apply(&self, backup: &Backup, progress: &mut ErasureProgress) {
-        if progress.cleared.is_none() {
+        if progress.cleared.is_none() && progress.searched().is_some() {
             progress.cleared.clone_from(&self.settled);
         }
         self.scrubs.apply(progress);
@@ -103,12 +104,15 @@ impl Worker for ErasureTracker {
             return Ok(Progress::Standby);
         }
         let (workspaces, mut ledger) = (self.0.local.workspaces(), Ok(()));
+        // A group without a leader holds up no receipt.
+        let mut released = Ok(());
         for workspace in workspaces.all() {
             if workspaces.erasures().read(workspace.id, |own| own.open.len()) > Some(0) {
+                released = released.and(self.0.release_abandoned(workspace.id).await);
                 self.0.track(workspace.id, &mut ledger).await?;
             }
         }
-        ledger.map(|()| Progress::Idle)
+        ledger.and(released).map(|()| Progress::Idle)
     }
 
     async fn wait(&mut self) {
@@ -134,6 +138,22 @@ impl Lifecycle {
             Ok(Milestones { scrubs: Scrubs::read(view)?, settled, has_backup })
         })
         .await
+    }
+
+    /// Releases the anchors that a deposed leader has vacated after the end of their erasure.
+    async fn release_abandoned(&self, workspace: WorkspaceId) -> Result<(), Error> {
+        let vacated = self.held(workspace, Hold::is_vacated).await?;
+        if vacated.is_empty() {
+            return Ok(());
+        }
+        // The erasure of each of these holds is in the registry by now.
+        self.local.barrier().await?;
+        if !self.is_erasing(workspace) {
+            for anchor in vacated {
+                self.change_hold(workspace, anchor, HoldChange::ReleaseVacated).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Records the progress of the open erasures. `ledger` gets the first error of the backup,
@@ -165,8 +185,8 @@ impl Lifecycle {
             if page.is_empty() {
                 continue;
             }
-            let known =
-                self.load(workspace, page.iter().map(|(place, _)| *place).collect()).await?;
+            let mut places = page.iter().map(|(place, _)| *place).collect();
+            let known = self.load_next(workspace, &mut places).await?;
             let mut rows = known.clone();
             if ledger.is_ok() {
                 *ledger = self.add_to_ledger(&mut rows).await;
@@ -178,7 +198,7 @@ impl Lifecycle {
                 milestones.apply(&self.backup, &mut row.progress);
                 row.progress.claimants.open.retain(|id| !gone.contains(id));
                 if row.progress.is_complete() {
-                    row.plan.parts.clear();
+                    row.plan.retire();
                 }
             }
             if rows != known {

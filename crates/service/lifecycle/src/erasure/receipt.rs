@@ -19,7 +19,7 @@ use super::progress::Scrubs;
 const DAY_MS: i64 = 86_400_000;
 
 /// The names of the [`steps`].
-pub(crate) const STEP_NAMES: [&str; 3] = ["answers", "files", "backups"];
+pub(crate) const STEP_NAMES: [&str; 4] = ["answers", "search", "files", "backups"];
 
 /// A step of an erasure.
 pub(crate) struct Step {
@@ -28,15 +28,21 @@ pub(crate) struct Step {
 }
 
 impl Step {
+    /// Whether it has missed its deadline, also if it has ended since.
     pub(crate) fn is_overdue(&self, now: Timestamp) -> bool {
-        self.done.is_none() && now > self.due
+        self.done.unwrap_or(now) > self.due
     }
 }
 
 /// The steps of an erasure that was requested at this time.
-pub(crate) fn steps(time: Timestamp, progress: &ErasureProgress) -> [Step; 3] {
-    [(60_000, progress.answers), (14 * DAY_MS, progress.files), (28 * DAY_MS, progress.backups)]
-        .map(|(ms, done)| Step { due: Timestamp(time.0 + ms), done })
+pub(crate) fn steps(time: Timestamp, progress: &ErasureProgress) -> [Step; 4] {
+    [
+        (60_000, progress.answers),
+        (DAY_MS, progress.searched()),
+        (14 * DAY_MS, progress.files),
+        (28 * DAY_MS, progress.backups),
+    ]
+    .map(|(ms, done)| Step { due: Timestamp(time.0 + ms), done })
 }
 
 pub(super) fn status(progress: &ErasureProgress) -> ErasureStatus {
@@ -94,8 +100,11 @@ impl Receipts {
         self.scrubs.apply(&mut row.progress);
         let text = |time: Option<Timestamp>| time.map(|time| time.to_string());
         let steps = steps(row.time, &row.progress);
-        let overdue = steps.iter().any(|step| step.is_overdue(now()));
-        let [answers, files, backups] =
+        // A restored node repeats the first two steps before it serves, so their new times miss no
+        // deadline.
+        let repeated = if row.progress.search.is_repetition() { 2 } else { 0 };
+        let overdue = steps[repeated..].iter().any(|step| step.is_overdue(now()));
+        let [answers, search, files, backups] =
             steps.map(|step| ErasureStepBody { due: step.due.to_string(), done: text(step.done) });
         let nodes = Vec::from_iter(row.progress.nodes.iter().map(|(node, done)| ErasureNodeBody {
             node: *node,
@@ -111,6 +120,7 @@ impl Receipts {
             lifted: text(row.lifted),
             counts: counts(&row.plan),
             answers,
+            search,
             files,
             backups,
             exceptions: exceptions(&row, &nodes, &self.namespaces),

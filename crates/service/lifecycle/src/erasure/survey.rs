@@ -1,27 +1,25 @@
 //! Completes plans with what the graph does not attribute to their people.
 //!
 //! ```text
-//! revoked strands ─► things ─► identifiers that stay ─► hashes of messages ─► texts of others
+//! revoked strands ─► things ─► identifiers that stay ─► hashes of messages
 //! ```
 //!
-//! A preview reads a bounded part of the revoked evidence, and no texts. The final plans of a batch
-//! share one pass through each.
+//! A preview reads a bounded part of the revoked evidence. The final plans of a batch share one
+//! pass through all of it.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::ControlFlow;
 
-use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
+use acquaint_api::limits::ERASURE_MESSAGES_MAX;
 use acquaint_error::Error;
 use acquaint_identity::{Day, DayRange, Rank, RowPrefix, Scope};
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
-use acquaint_query::erased::{TextMention, is_searchable, search_texts};
 use acquaint_query::{Part, ReadContext};
 use acquaint_storage::row::{
-    ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
-    MessagePrefix,
+    ErasedPart, ErasurePlan, ErasureRow, InteractionRow, KeptIdentifier, MessagePrefix,
 };
-use acquaint_storage::{Key, Order, Read, SlotMap};
+use acquaint_storage::{Key, Order, Read};
 
 use super::extent::{Extent, Strand};
 use super::kept;
@@ -34,11 +32,7 @@ use crate::rows;
 const PREVIEW_ROWS_MAX: usize = 4_096;
 
 /// Surveys the plan of a request.
-pub(super) fn of_request(
-    context: &ReadContext<'_>,
-    slots: &SlotMap,
-    person: &mut Person,
-) -> Result<(), Error> {
+pub(super) fn of_request(context: &ReadContext<'_>, person: &mut Person) -> Result<(), Error> {
     let revoked = Revoked::read(context, &Extent::of(&person.plan).marks, PREVIEW_ROWS_MAX)?;
     person.lacks_revoked = revoked.is_cut;
     for (rank, identifier) in revoked.add_vendor_ids(context, &mut person.plan)? {
@@ -47,27 +41,21 @@ pub(super) fn of_request(
     for (identifier, kept) in survey(context, &mut person.plan, person.time, &revoked)? {
         person.names.insert(identifier.id(&context.workspace.secret), (kept.rank, identifier));
     }
-    if let Some(survey) = &mut person.plan.survey {
-        survey.is_search_cut = !is_searchable(context, slots)?;
-    }
     Ok(())
 }
 
 /// Surveys final plans.
 pub(super) fn complete(
     context: &ReadContext<'_>,
-    slots: &SlotMap,
     rows: &mut [&mut ErasureRow],
 ) -> Result<(), Error> {
     let marks = rows.iter().flat_map(|row| Extent::of(&row.plan).marks).collect();
     let revoked = Revoked::read(context, &marks, usize::MAX)?;
-    let is_searchable = is_searchable(context, slots)?;
     for row in rows.iter_mut() {
         revoked.add_vendor_ids(context, &mut row.plan)?;
         survey(context, &mut row.plan, row.time, &revoked)?;
-        row.plan.survey.iter_mut().for_each(|survey| survey.is_search_cut = !is_searchable);
     }
-    if is_searchable { search(context, rows) } else { Ok(()) }
+    Ok(())
 }
 
 /// Returns the identifiers that stay. A plan without a survey only gets its parts and counts.
@@ -198,48 +186,4 @@ impl Messages<'_> {
             self.latest.pop();
         }
     }
-}
-
-/// Adds the messages that have a proven identifier only in their texts.
-fn search(context: &ReadContext<'_>, rows: &mut [&mut ErasureRow]) -> Result<(), Error> {
-    let extents = Vec::from_iter(rows.iter().map(|row| Extent::of(&row.plan)));
-    let (mut wanted, mut found) = (BTreeMap::<_, Vec<usize>>::new(), vec![0; rows.len()]);
-    for (index, extent) in extents.iter().enumerate() {
-        for id in extent.proven.iter().filter(|_| rows[index].plan.survey.is_some()) {
-            wanted.entry(*id).or_default().push(index);
-        }
-    }
-    if wanted.is_empty() {
-        return Ok(());
-    }
-    let id = |one: &Identifier| context.workspace.common_id(one);
-    search_texts(context, &|one| wanted.contains_key(&id(one)), &mut |mention| {
-        let (message, named) = (&mention.interaction, mention.found.identifiers.iter());
-        for index in BTreeSet::from_iter(named.filter_map(|one| wanted.get(&id(one))).flatten()) {
-            let (ErasureRow { plan, time, .. }, extent) = (&mut *rows[*index], &extents[*index]);
-            let is_other = known_since(message) <= *time
-                && !extent.has_day(mention.place, Day(message.time.day().0));
-            let Some(survey) = plan.survey.as_mut().filter(|_| is_other) else { continue };
-            found[*index] += 1;
-            if found[*index] > ERASURE_TEXTS_MAX {
-                survey.is_search_cut = true;
-            } else if mention.found.sender.iter().any(|one| extent.proven.contains(&id(one))) {
-                plan.interactions += 1;
-                add_as_guest(survey, &mention);
-            } else {
-                let is_counted =
-                    message.identifiers.iter().any(|one| extent.marks.contains(&id(one)));
-                survey.mentions += u64::from(!is_counted);
-                survey.texts.insert(mention.place);
-            }
-        }
-        Ok(())
-    })
-}
-
-fn add_as_guest(survey: &mut ErasureSurvey, mention: &TextMention) {
-    let Key::Interaction { anchor, row, .. } = mention.key else { return };
-    survey.texts.insert(mention.place);
-    survey.guest_messages.insert(row);
-    survey.messages.entry(anchor).or_default().insert(row.into());
 }

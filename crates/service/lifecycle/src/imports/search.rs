@@ -64,6 +64,11 @@ impl Search {
         self.slot.is_some() && self.found < FOUND_MAX && has_time
     }
 
+    /// The anchor in which the pass continues.
+    pub(super) fn anchor(&self) -> Option<IdentifierId> {
+        if let Some(Key::Interaction { anchor, .. }) = self.after { Some(anchor) } else { None }
+    }
+
     /// The token of the next request, unless the pass is complete.
     pub(super) fn next_page(&self) -> Option<String> {
         self.slot.and(self.reached).map(|page| page.to_string())

@@ -42,6 +42,7 @@ struct Withdrawal {
 impl Withdrawal {
     fn read(context: &ReadContext<'_>, run: ImportRun, search: &mut Search) -> Result<Self, Error> {
         let mut found = Self::default();
+        let resumed = search.anchor();
         search.advance_in_run(context, run, |key, row| {
             if refusals::kept(&row.interaction).is_none() {
                 let statements = refusals::statements(context, run, &row.interaction)?;
@@ -53,6 +54,7 @@ impl Withdrawal {
             let is_full = found.revisions.is_full() || found.statements.len() >= STATEMENTS_ENOUGH;
             Ok(if is_full { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;
+        found.revisions.moved_between(resumed, search.anchor());
         Ok(found)
     }
 }
@@ -82,6 +84,9 @@ impl Lifecycle {
                 body.refusing += found.refusing;
                 if deletes && found.messages > 0 {
                     strands.extend(self.withdraw(ingest, workspace, found).await?);
+                } else if deletes {
+                    // The read can have left an anchor that an earlier one holds.
+                    strands.extend(self.revise(workspace, found.revisions).await?);
                 }
             }
             if deletes {
@@ -104,10 +109,7 @@ impl Lifecycle {
         found: Withdrawal,
     ) -> Result<BTreeSet<StrandPlace>, Error> {
         // An erasure finds its person and its safeguards by links that the undo can remove.
-        let erasures = self.local.workspaces().erasures();
-        let is_erasing =
-            erasures.read(id, |own| own.open.values().any(|one| one.answers.is_none()));
-        if is_erasing == Some(true) {
+        if self.is_erasing(id) {
             let message = "cannot undo an import while an erasure is pending".to_owned();
             return Err(Error::Unavailable { message });
         }

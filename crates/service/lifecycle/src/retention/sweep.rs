@@ -23,12 +23,20 @@ pub(super) struct Sweep {
     /// The last strand that was read in the slot, with its anchor.
     after: Option<(Key, IdentifierId)>,
     anchor: Option<AnchorSweep>,
+    /// The days that earlier steps have emptied in that anchor.
+    gone: Expired,
 }
 
 impl Sweep {
     /// Continues at the slot of a row.
     pub(super) fn new(row: RetentionRow) -> Self {
-        Self { row, counts: super::counts(row.counts), after: None, anchor: None }
+        Self {
+            row,
+            counts: super::counts(row.counts),
+            after: None,
+            anchor: None,
+            gone: Expired::default(),
+        }
     }
 
     /// The row with the progress.
@@ -47,12 +55,23 @@ impl Sweep {
         self.row.slot >= Slot::COUNT
     }
 
+    /// Keeps the days that a step has emptied, as long as their anchor is not finished.
+    pub(super) fn remember(&mut self, mut gone: Expired) {
+        gone.retain(self.unfinished());
+        self.gone = gone;
+    }
+
+    fn unfinished(&self) -> Option<IdentifierId> {
+        self.anchor.as_ref().and(self.after.as_ref()).map(|(_, anchor)| *anchor)
+    }
+
     /// Finds the next changes, and the evidence that goes with them.
     pub(super) fn advance(
         &mut self,
         context: &ReadContext<'_>,
     ) -> Result<(Revisions, Expired), Error> {
-        let (mut found, mut expired) = (Revisions::default(), Expired::default());
+        let (mut found, mut expired) = (Revisions::default(), std::mem::take(&mut self.gone));
+        let resumed = self.unfinished();
         // The next strands of the slot. Each read of a remote group takes a network round.
         let mut strands = Vec::<(Key, StrandRow)>::new().into_iter();
         for _ in 0..VIEW_READS {
@@ -80,6 +99,7 @@ impl Sweep {
             }
             self.after = Some((key, anchor));
         }
+        found.moved_between(resumed, self.unfinished());
         Ok((found, expired))
     }
 }

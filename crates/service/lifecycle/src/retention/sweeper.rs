@@ -34,6 +34,10 @@ impl RetentionSweeper {
 
     async fn turn(&mut self, workspace: WorkspaceId, row: RetentionRow) -> Result<(), Error> {
         let known = self.sweeps.remove(&workspace).filter(|sweep| sweep.row() == row);
+        if known.is_none() {
+            // The safeguards of a new sweep need the removals of an interrupted one in the graph.
+            self.lifecycle.release_holds(workspace).await?;
+        }
         let (lifecycle, mut sweep) = (&self.lifecycle, known.unwrap_or_else(|| Sweep::new(row)));
         let (began, mut strands) = (Instant::now(), BTreeSet::new());
         while !sweep.is_done() && began.elapsed() < TURN {
@@ -41,13 +45,15 @@ impl RetentionSweeper {
             lifecycle.local.catch_up().await?;
             // Another policy stops the sweep at once.
             if lifecycle.local.workspace(workspace)?.retention != Some(row) {
+                lifecycle.release_holds(workspace).await?;
                 return lifecycle.finish_revisions(workspace, strands).await;
             }
             let (found, expired);
             ((found, expired), sweep) = lifecycle
                 .read(workspace, move |context| Ok((sweep.advance(context)?, sweep)))
                 .await?;
-            let turn = lifecycle.safeguard_expiry(workspace, expired).await?;
+            let (turn, gone) = lifecycle.safeguard_expiry(workspace, expired).await?;
+            sweep.remember(gone);
             strands.extend(lifecycle.revise(workspace, found).await?);
             lifecycle.end_turn(turn).await?;
             // It leaves half of the time to requests.

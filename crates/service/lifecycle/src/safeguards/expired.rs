@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
 use acquaint_identity::{Contribution, Day, Removal, RowPrefix, RowValue};
-use acquaint_profile::Timestamp;
+use acquaint_profile::{IdentifierId, Timestamp};
 use acquaint_query::ReadContext;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::InteractionRow;
@@ -26,6 +26,8 @@ struct OfStrand {
     rows: BTreeSet<(Timestamp, InteractionId)>,
     /// Their days as evidence. That of a public key is the day of the receipt.
     days: BTreeSet<Day>,
+    /// The days that earlier steps have emptied. The graph has them while the anchor is held.
+    gone: BTreeSet<Day>,
 }
 
 impl Expired {
@@ -41,14 +43,24 @@ impl Expired {
         self.0.is_empty()
     }
 
-    pub(super) fn removal(&self, context: &ReadContext<'_>) -> Result<Removal, Error> {
+    /// Keeps only the strands of this anchor.
+    pub(crate) fn retain(&mut self, anchor: Option<IdentifierId>) {
+        self.0.retain(|place, _| Some(place.anchor) == anchor);
+    }
+
+    /// The removal, and the days that are empty after it, with which the next step begins.
+    pub(super) fn removal(&self, context: &ReadContext<'_>) -> Result<(Removal, Self), Error> {
         let mut removal = Removal::default();
+        let mut next = Self::default();
         for (place, expired) in &self.0 {
             let others = expired.others(context, *place)?;
+            let days = &expired.days | &expired.gone;
+            let left = BTreeSet::from_iter(others.iter().map(|(_, contribution)| contribution.day));
+            next.0.insert(*place, OfStrand { gone: &days - &left, ..OfStrand::default() });
             let of_strand = RowPrefix::EvidenceOf(acquaint_identity::StrandId(place.strand.0));
             rows::each_of_graph(context, of_strand, |_, row| {
                 let RowValue::Evidence(evidence) = row else { return Ok(()) };
-                let mut rest = without(&evidence, |day| expired.days.contains(&day));
+                let mut rest = without(&evidence, |day| days.contains(&day));
                 for (_, contribution) in others.iter().filter(|(of, _)| *of == evidence.source.0) {
                     rest.add(contribution);
                 }
@@ -56,7 +68,7 @@ impl Expired {
                 Ok(())
             })?;
         }
-        Ok(removal)
+        Ok((removal, next))
     }
 }
 
@@ -67,6 +79,9 @@ impl OfStrand {
         context: &ReadContext<'_>,
         StrandPlace { anchor, strand }: StrandPlace,
     ) -> Result<Vec<(String, Contribution)>, Error> {
+        if self.rows.is_empty() {
+            return Ok(Vec::new());
+        }
         let workspace = context.workspace.id;
         let from = self.rows.first().map(|(time, _)| time.day().start());
         let to = self.days.last().map(|day| acquaint_profile::Day(day.0 + 1).start());

@@ -1,7 +1,8 @@
 //! States the safeguards that take the place of evidence, before erasure or retention removes it.
 //!
 //! - They follow from the graph and the removal alone. A repeated step finds them in force, and an
-//!   erasure that a restore repeats finds them again.
+//!   erasure that a restore repeats finds them again, as far as the restored point has the person.
+//!   It therefore also states those that its plan has recorded.
 //! - Removals take turns: two that are harmless alone can together make a tablet one person's.
 //! - Nothing is stated until every node knows safeguards.
 
@@ -9,6 +10,7 @@ mod erased;
 mod expired;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
 
 use acquaint_access::{Caller, now};
 use acquaint_api::limits::ERASURE_SAFEGUARDS_SHOWN_MAX;
@@ -19,7 +21,7 @@ use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals::allowed;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, SAFEGUARD_COMMANDS};
-use acquaint_storage::row::{ErasurePlan, ErasureRow};
+use acquaint_storage::row::{ErasurePlan, ErasureRow, Selection, Sweep};
 use futures::future::try_join_all;
 use tokio::sync::MutexGuard;
 
@@ -29,13 +31,24 @@ pub(crate) use self::expired::Expired;
 
 /// The facts that are proposed at one time, and share a write of the log.
 const IN_FLIGHT: usize = 32;
+/// The longest wait for the refolds of earlier removals, during which no erasure goes on.
+const REFOLD_WAIT: Duration = Duration::from_secs(5);
 
 /// The turn of one removal.
 #[must_use = "a turn ends with `end_turn`, after the removal"]
 pub(crate) struct Turn<'a> {
     workspace: WorkspaceId,
-    obsolete: BTreeSet<FactId>,
+    /// The safeguards that it has stated.
+    pub(crate) stated: Vec<Fact>,
+    /// The safeguards that its end erases.
+    pub(crate) obsolete: BTreeSet<FactId>,
     _lock: Option<MutexGuard<'a, ()>>,
+}
+
+impl<'a> Turn<'a> {
+    fn new(workspace: WorkspaceId, lock: Option<MutexGuard<'a, ()>>) -> Self {
+        Self { workspace, stated: Vec::new(), obsolete: BTreeSet::new(), _lock: lock }
+    }
 }
 
 /// The times of new safeguards. Those of an erasure have its time, whichever others run with it, so
@@ -65,43 +78,57 @@ impl Lifecycle {
         erasures: &[ErasureRow],
     ) -> Result<Turn<'_>, Error> {
         let plans = Vec::from_iter(erasures.iter().map(|row| (row.plan.clone(), row.time)));
-        self.safeguard(workspace, move |context| erased::removal(context, &plans)).await
+        let removal = move |context: &ReadContext<'_>| Ok((erased::removal(context, &plans)?, ()));
+        Ok(self.safeguard(workspace, removal).await?.0)
     }
 
-    /// The same for the expired interactions of a step.
+    /// The same for the expired interactions of a step. Also returns the days that go with them.
     pub(crate) async fn safeguard_expiry(
         &self,
         workspace: WorkspaceId,
         expired: Expired,
-    ) -> Result<Turn<'_>, Error> {
+    ) -> Result<(Turn<'_>, Expired), Error> {
         if expired.is_empty() {
-            return Ok(Turn { workspace, obsolete: BTreeSet::new(), _lock: None });
+            return Ok((Turn::new(workspace, None), expired));
         }
-        self.safeguard(workspace, move |context| Ok((expired.removal(context)?, Times::all(now()))))
-            .await
+        // Retention has no deadline, so it waits for all refolds, and before it takes its turn.
+        self.finish_refolds().await?;
+        let removal = move |context: &ReadContext<'_>| {
+            let (removal, gone) = expired.removal(context)?;
+            Ok(((removal, Times::all(now())), gone))
+        };
+        self.safeguard(workspace, removal).await
     }
 
-    async fn safeguard(
+    async fn safeguard<T: Default + Send + 'static>(
         &self,
         workspace: WorkspaceId,
-        removal: impl FnOnce(&ReadContext<'_>) -> Result<(Removal, Times), Error> + Send + 'static,
-    ) -> Result<Turn<'_>, Error> {
+        removal: impl FnOnce(&ReadContext<'_>) -> Result<((Removal, Times), T), Error> + Send + 'static,
+    ) -> Result<(Turn<'_>, T), Error> {
         let lock = self.removing.lock().await;
-        let mut turn = Turn { workspace, obsolete: BTreeSet::new(), _lock: Some(lock) };
+        let turn = Turn::new(workspace, Some(lock));
         if !self.has_safeguards()? {
-            return Ok(turn);
+            return Ok((turn, T::default()));
         }
         self.finish_removals().await?;
         let read = self.read(workspace, move |context| {
-            let (removal, times) = removal(context)?;
+            let ((removal, times), rest) = removal(context)?;
             let Safeguarding { needed, obsolete } = find(context, &removal, times.others)?;
-            let state = |one| IdentityCommand::State { workspace, fact: times.fact(one) };
-            Ok((Vec::from_iter(needed.into_iter().map(state)), obsolete))
+            Ok((Vec::from_iter(needed.into_iter().map(|one| times.fact(one))), obsolete, rest))
         });
-        let commands;
-        (commands, turn.obsolete) = read.await?;
-        self.decide_all(workspace, commands).await?;
-        Ok(turn)
+        let (stated, obsolete, rest) = read.await?;
+        self.state_safeguards(workspace, stated.clone()).await?;
+        Ok((Turn { stated, obsolete, ..turn }, rest))
+    }
+
+    /// States safeguards. One that is in force or undone stays as it is.
+    pub(crate) async fn state_safeguards(
+        &self,
+        workspace: WorkspaceId,
+        facts: Vec<Fact>,
+    ) -> Result<(), Error> {
+        let state = |fact| IdentityCommand::State { workspace, fact };
+        self.decide_all(workspace, facts.into_iter().map(state).collect()).await
     }
 
     /// Ends a turn after its removal, and erases the safeguards of the vertices that it has
@@ -116,9 +143,10 @@ impl Lifecycle {
         self.decide_all(workspace, turn.obsolete.iter().map(erase).collect()).await
     }
 
-    /// Waits until the graph has all earlier removals.
+    /// Waits until the graph has all earlier removals, except for the refold of a very long strand.
     async fn finish_removals(&self) -> Result<(), Error> {
-        self.finish_refolds().await?;
+        let is_strand = |sweep: &Sweep| matches!(sweep.selection, Selection::RevisedStrand(..));
+        self.refold_until(Instant::now() + REFOLD_WAIT, &is_strand).await?;
         self.local.catch_up().await.map(drop)
     }
 

@@ -1,5 +1,5 @@
 //! An anchors group stops the message of a sender that has not learned of an erasure, and an
-//! erasure needs no new command while a node lacks them. No fact passes an erasure.
+//! erasure without a survey lifts no refusal. No fact passes an erasure.
 
 use std::task::{Context, Waker};
 use std::time::Duration;
@@ -60,7 +60,7 @@ async fn an_erasure_beside_an_older_node_has_no_survey_and_lifts_no_refusal() {
     until("the erasure", || !node.local.workspaces().erasures().has_uncleared()).await;
     let key = Key::Erasure { workspace: caller(node).workspace, id: NameHash::of("e") };
     let row: ErasureRow = node.local.store().view().get(&key).unwrap().unwrap();
-    assert_eq!((codec::encode(&row)[0], row.plan.interactions), (1, 1));
+    assert_eq!((row.plan.survey, row.plan.interactions), (None, 1));
 
     let context = json!({"consent": {"categoryPreferences": {"ads": true}}});
     ingest(node, &[json!({"type": "page", "userId": "ada", "context": context})]).await;

@@ -10,7 +10,10 @@ use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_replica::members::FIRST_COMMANDS;
-use acquaint_storage::command::{COMMANDS, RevokeStatements};
+use acquaint_storage::command::{
+    AnchorsCommand, COMMANDS, ChangeHold, HoldChange, RevokeStatements,
+};
+use acquaint_storage::row::RefoldsRow;
 use acquaint_storage::{GroupId, Key, Read};
 use serde_json::{Value, json};
 
@@ -113,4 +116,32 @@ async fn stored_consents_are_ranked_again_when_every_node_knows_the_rule() {
         .await;
     check(&cluster, [false; 3]).await;
     cluster.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_vacated_anchor_has_no_profile_until_its_release() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    send(&node, "shop", 0..40).await;
+    let (workspace, before) = (caller(&node).workspace, rollups(&node));
+    let key = "anonymous_id:b".parse().unwrap();
+    let anchor = node.local.workspace(workspace).unwrap().identifier_id(&key).unwrap();
+    let is_known_after = async |change| {
+        let command = AnchorsCommand::Hold(ChangeHold { workspace, anchor, change });
+        node.local.propose(GROUP, &command).await.unwrap();
+        until("the refold", || !node.local.replica().has_refolds(GROUP).unwrap()).await;
+        node.local.catch_up().await.unwrap();
+        lookup(&node, "anonymous_id:b").await.is_ok()
+    };
+    assert!(!is_known_after(HoldChange::Vacate).await);
+    // Neither a sweep of retention nor an expiry ends the hold of an erasure.
+    assert!(!is_known_after(HoldChange::Begin(Timestamp(0))).await);
+    assert!(!is_known_after(HoldChange::Release).await);
+    assert!(is_known_after(HoldChange::ReleaseVacated).await);
+    assert_same(&rollups(&node), &before, "released");
+
+    is_known_after(HoldChange::Begin(Timestamp(0))).await;
+    let refolds = || node.local.store().view().get::<RefoldsRow>(&Key::Refolds { group: GROUP });
+    until("the expiry", || refolds().unwrap().unwrap().sweeps.is_empty()).await;
+    node.shutdown().await;
 }

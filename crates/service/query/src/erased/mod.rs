@@ -13,7 +13,7 @@ use crate::ReadContext;
 
 pub use filter::remove_from_texts;
 pub use filter::unique_name;
-pub use search::{SEARCHED_BYTES_MAX, TextMention, is_searchable, search_texts};
+pub use search::{TextMention, TextScan};
 pub use texts::{InTexts, in_texts};
 
 impl ReadContext<'_> {

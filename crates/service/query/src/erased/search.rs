@@ -1,6 +1,6 @@
 //! Reads all interactions of a workspace, for those that have a person only in their texts.
 //!
-//! No index leads to them. The size of the workspace bounds the time.
+//! No index leads to them. The scan goes in steps of a bounded size, which can use different views.
 
 use std::ops::ControlFlow;
 
@@ -8,14 +8,13 @@ use acquaint_error::Error;
 use acquaint_profile::{Identifier, IdentifierId, Interaction, StrandId};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{Key, KeyRange, Slot, SlotMap, codec};
-use acquaint_usage::stored_bytes;
+use acquaint_storage::{Key, KeyRange, Slot, codec};
 
 use super::texts::{InTexts, in_texts};
 use crate::{Attribution, ReadContext};
 
-/// The size of the interactions of a workspace up to which they are searched.
-pub const SEARCHED_BYTES_MAX: u64 = 256 << 20;
+/// The interactions of one step.
+const STEP_ROWS: usize = 4_096;
 
 /// A message with wanted identifiers in its texts.
 pub struct TextMention {
@@ -24,47 +23,96 @@ pub struct TextMention {
     /// Its anchor and strand.
     pub place: (IdentifierId, StrandId),
     /// The interaction.
-    pub interaction: Interaction,
+    pub row: InteractionRow,
     /// The identifiers. There is a sender only if nobody else is known to have sent the message.
     pub found: InTexts,
 }
 
-/// Whether the workspace is small enough for [`search_texts`].
-pub fn is_searchable(context: &ReadContext<'_>, slots: &SlotMap) -> Result<bool, Error> {
-    Ok(stored_bytes(&context.view, slots, context.workspace.id)? <= SEARCHED_BYTES_MAX)
+/// The position of a scan.
+#[derive(Clone, Debug, Default)]
+pub struct TextScan {
+    slot: u16,
+    /// The last interaction that was read in the slot.
+    after: Option<Key>,
 }
 
-/// Visits the messages with wanted identifiers in their texts.
-pub fn search_texts(
-    context: &ReadContext<'_>,
-    is_wanted: &dyn Fn(&Identifier) -> bool,
-    visit: &mut dyn FnMut(TextMention) -> Result<(), Error>,
-) -> Result<(), Error> {
-    let mut owners = Attribution::default();
-    let mut read = |key: &[u8], row: &[u8]| {
-        let InteractionRow { interaction, strand, .. } = codec::decode(row)?;
-        let mut found = in_texts(context.workspace, &interaction, is_wanted);
-        if found.identifiers.is_empty() {
-            return Ok(());
-        }
-        let key = Key::decode(key)?;
-        let Key::Interaction { anchor, .. } = key else { return Ok(()) };
-        let place = (anchor, strand);
-        if found.sender.is_some() && !is_of_guest(context, &mut owners, place, &interaction)? {
-            found.sender = None;
-        }
-        visit(TextMention { key, place, interaction, found })
-    };
-    for slot in (0..Slot::COUNT).filter_map(Slot::new) {
-        let mut done = Ok(());
-        let range = KeyRange::workspace_interactions(slot, context.workspace.id);
-        context.view.sweep(&range, |key, row| {
-            done = read(key, row);
-            if done.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
-        done?;
+impl TextScan {
+    /// A scan that begins at this slot.
+    pub fn at(slot: u16) -> Self {
+        Self { slot, after: None }
     }
-    Ok(())
+
+    /// The first slot that is not finished.
+    pub fn slot(&self) -> u16 {
+        self.slot
+    }
+
+    /// The anchor in which the last step has ended.
+    pub fn anchor(&self) -> Option<IdentifierId> {
+        if let Some(Key::Interaction { anchor, .. }) = self.after { Some(anchor) } else { None }
+    }
+
+    /// Whether it has read all interactions.
+    pub fn is_done(&self) -> bool {
+        self.slot >= Slot::COUNT
+    }
+
+    /// Does one step, and visits its messages with wanted identifiers until `visit` breaks.
+    pub fn advance(
+        &mut self,
+        context: &ReadContext<'_>,
+        is_wanted: &dyn Fn(&Identifier) -> bool,
+        visit: &mut dyn FnMut(TextMention) -> Result<ControlFlow<()>, Error>,
+    ) -> Result<(), Error> {
+        let mut owners = Attribution::default();
+        let mut rows = 0;
+        let mut goes_on = |key: &[u8], row: &[u8]| -> Result<bool, Error> {
+            rows += 1;
+            let mention = mention(context, &mut owners, is_wanted, key, row)?;
+            let flow = mention.map(&mut *visit).transpose()?;
+            Ok(rows < STEP_ROWS && flow.is_none_or(|flow| flow.is_continue()))
+        };
+        while let Some(slot) = Slot::new(self.slot) {
+            let all = KeyRange::workspace_interactions(slot, context.workspace.id);
+            let mut last = None;
+            context.view.sweep(&self.after.iter().fold(all, KeyRange::after), |key, row| {
+                last = match goes_on(key, row) {
+                    Ok(true) => return ControlFlow::Continue(()),
+                    Ok(false) => Some(Key::decode(key).map_err(Error::from)),
+                    Err(error) => Some(Err(error)),
+                };
+                ControlFlow::Break(())
+            })?;
+            self.after = last.transpose()?;
+            if self.after.is_some() {
+                break;
+            }
+            self.slot += 1;
+        }
+        Ok(())
+    }
+}
+
+/// A stored interaction, if it has wanted identifiers in its texts.
+fn mention(
+    context: &ReadContext<'_>,
+    owners: &mut Attribution,
+    is_wanted: &dyn Fn(&Identifier) -> bool,
+    key: &[u8],
+    row: &[u8],
+) -> Result<Option<TextMention>, Error> {
+    let row: InteractionRow = codec::decode(row)?;
+    let mut found = in_texts(context.workspace, &row.interaction, is_wanted);
+    if found.identifiers.is_empty() {
+        return Ok(None);
+    }
+    let key = Key::decode(key)?;
+    let Key::Interaction { anchor, .. } = key else { return Ok(None) };
+    let place = (anchor, row.strand);
+    if found.sender.is_some() && !is_of_guest(context, owners, place, &row.interaction)? {
+        found.sender = None;
+    }
+    Ok(Some(TextMention { key, place, row, found }))
 }
 
 /// Whether a message and its customer have only devices. One with a refusal does not count, since

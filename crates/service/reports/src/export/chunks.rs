@@ -4,6 +4,7 @@
 //! - The view of the export keeps old rows on disk. The export therefore ends if the receiver stops
 //!   reading or reads too slowly, and after a maximum duration.
 
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
@@ -17,6 +18,9 @@ const CHUNK_BYTES: usize = 64 * 1024;
 
 /// The pause before another attempt to send to a full channel.
 const FULL_PAUSE: Duration = Duration::from_millis(1);
+
+/// The time after which a search that has sent nothing begins to send spaces.
+pub(crate) const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// The slowest receiver, in bytes per second of waiting for it.
 const BYTES_PER_SECOND_MIN: f64 = 262_144.0;
@@ -39,6 +43,8 @@ pub(crate) struct Chunks<'a> {
     /// The time spent waiting for the receiver.
     waited: Duration,
     sent_bytes: u64,
+    /// The start of the present silence.
+    silent_since: Cell<Instant>,
 }
 
 /// The reason for an early end. A missing receiver is no error.
@@ -62,6 +68,7 @@ impl<'a> Chunks<'a> {
             began: Instant::now(),
             waited: Duration::ZERO,
             sent_bytes: 0,
+            silent_since: Cell::new(Instant::now()),
         }
     }
 
@@ -79,6 +86,20 @@ impl<'a> Chunks<'a> {
             self.flush()?;
         }
         Ok(())
+    }
+
+    /// Keeps the connection alive during long work before a document, with spaces. Fails if the
+    /// work must end.
+    pub(crate) fn keep_alive(&self) -> Result<(), Error> {
+        if self.silent_since.get().elapsed() >= SILENCE_MAX {
+            // A full channel has bytes for the receiver already.
+            let _ = self.sender.try_send(Ok(Bytes::from_static(b" ")));
+            self.silent_since.set(Instant::now());
+        }
+        if self.sender.is_closed() {
+            return Err(Error::Unavailable { message: "the receiver is gone".to_owned() });
+        }
+        self.check(Duration::ZERO)
     }
 
     /// Sends the last chunk.
@@ -112,11 +133,11 @@ impl<'a> Chunks<'a> {
         }
         self.waited += start.elapsed();
         self.sent_bytes += bytes;
-        self.check(Duration::ZERO)
+        Ok(self.check(Duration::ZERO)?)
     }
 
     /// Ends an export whose receiver has kept it waiting for too long, this time or in total.
-    fn check(&self, waiting: Duration) -> Result<(), Ended> {
+    fn check(&self, waiting: Duration) -> Result<(), Error> {
         let ExportTimes { stall_max, duration_max } = self.times;
         let waited = self.waited + waiting;
         let bytes_min = waited.as_secs_f64() * BYTES_PER_SECOND_MIN;
@@ -131,6 +152,6 @@ impl<'a> Chunks<'a> {
         } else {
             return Ok(());
         };
-        Err(Ended::Failed(Error::Unavailable { message }))
+        Err(Error::Unavailable { message })
     }
 }

@@ -36,7 +36,6 @@ use acquaint_query::identifiers;
 use acquaint_query::render::{self, ProfileJson, ProfileLine};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
-use serde::Serialize;
 
 use self::chunks::{Chunks, Ended};
 use crate::facts;

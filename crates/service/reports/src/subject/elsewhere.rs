@@ -4,17 +4,19 @@
 //! could claim the address of a stranger, and get their orders.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
 use acquaint_api::ProfileKey;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowValue, Trust};
 use acquaint_profile::{Identifier, Timestamp};
 use acquaint_query::Part;
-use acquaint_query::erased::{TextMention, is_searchable, search_texts};
+use acquaint_query::erased::{TextMention, TextScan};
 use acquaint_query::{Attribution, ReadContext};
-use acquaint_storage::{Key, SlotMap};
+use acquaint_storage::Key;
 
 use super::person::{Person, check_count};
+use crate::export::chunks::Chunks;
 
 /// The result of the search.
 #[derive(Default)]
@@ -23,22 +25,17 @@ pub(super) struct Elsewhere {
     pub(super) as_guest: Vec<(Timestamp, Key)>,
     /// Whether messages of others have the person.
     pub(super) has_mentions: bool,
-    /// Whether the workspace is too large for a search.
-    pub(super) is_skipped: bool,
 }
 
 impl Elsewhere {
     /// `known` has the certain and the inferred parts of the person.
     pub(super) fn search(
         context: &ReadContext<'_>,
-        slots: &SlotMap,
+        chunks: &Chunks<'_>,
         (person, key): (&Person, &ProfileKey),
         known: &[Part],
     ) -> Result<Self, Error> {
-        let mut found = Self { is_skipped: !is_searchable(context, slots)?, ..Self::default() };
-        if found.is_skipped {
-            return Ok(found);
-        }
+        let mut found = Self::default();
         let wanted = proven(context, person, context.vertex(key)?)?;
         let is_wanted = |one: &Identifier| {
             context.place_in_graph(one).is_some_and(|(_, vertex)| wanted.contains(&vertex))
@@ -47,8 +44,8 @@ impl Elsewhere {
         let whole: BTreeSet<_> = whole.map(|part| (part.anchor, part.strand)).collect();
         let (own, mut owners) =
             (person.view.as_ref().map(|view| view.canonical), Attribution::default());
-        search_texts(context, &is_wanted, &mut |mention: TextMention| {
-            let ((anchor, strand), time) = (mention.place, mention.interaction.time);
+        let mut visit = |mention: TextMention| -> Result<_, Error> {
+            let ((anchor, strand), time) = (mention.place, mention.row.interaction.time);
             if [None, Some(strand)].iter().any(|strand| whole.contains(&(anchor, *strand)))
                 || person
                     .steps
@@ -56,14 +53,19 @@ impl Elsewhere {
                     .is_some_and(|own| own.contains(&(time, mention.key.clone())))
                 || own.is_some() && owners.of(context, anchor, strand, time.day())? == own
             {
-                return Ok(());
+                return Ok(ControlFlow::Continue(()));
             }
             match mention.found.sender {
                 Some(_) => found.as_guest.push((time, mention.key)),
                 None => found.has_mentions = true,
             }
-            check_count("messages as a guest", found.as_guest.len())
-        })?;
+            check_count("messages as a guest", found.as_guest.len()).map(ControlFlow::Continue)
+        };
+        let mut scan = TextScan::default();
+        while !scan.is_done() {
+            chunks.keep_alive()?;
+            scan.advance(context, &is_wanted, &mut visit)?;
+        }
         found.as_guest.sort();
         Ok(found)
     }

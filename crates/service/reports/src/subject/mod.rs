@@ -15,6 +15,7 @@ mod person;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, now};
 use acquaint_api::ProfileKey;
@@ -40,9 +41,12 @@ use self::document::{Document, Section};
 use self::others::Others;
 pub(crate) use self::person::for_each_interaction;
 use self::person::{Person, for_each_row, named};
-use crate::export::chunks::{Chunks, Ended};
+use crate::export::chunks::{Chunks, Ended, SILENCE_MAX};
 use crate::reports::AUDIT_FLUSH_TIMEOUT;
 use crate::{Reports, audit, facts};
+
+/// The longest wait for the person before the response begins. The first space comes after it.
+const RESPONSE_WAIT: Duration = SILENCE_MAX.saturating_sub(Duration::from_secs(1));
 
 const WITHOUT_AUDIT: &str =
     "The uses of the data are not listed: the token of this export lacks the scope audit:read.";
@@ -54,8 +58,6 @@ const AS_GUEST: &str = "This includes activity without a login that has your ema
     among its properties, such as an order as a guest.";
 const MENTIONS: &str = "Records of other or unknown people have your email address or phone number \
     among their properties or in a text. They are left out.";
-const UNSEARCHED: &str = "Records that have your email address or phone number only among their \
-    properties, such as an order as a guest, were not searched for: there are too many records.";
 const UNATTRIBUTED: &str = "An address or number in your records is shared with others, or our \
     staff has blocked it. Records and decisions that name only this one are left out.";
 
@@ -74,10 +76,10 @@ impl Reports {
         self.local.catch_up().await?;
         let operation = Operation::from(Action::ExportSubject).about(workspace.identifier_id(&key));
         let (with_audit, names) = (caller.may(Scope::AuditRead), names_sharers(caller));
-        let ((find, found), slots) = (oneshot::channel(), *self.local.slot_map());
+        let (find, found) = oneshot::channel();
         let write = move |context: ReadContext<'_>, mut chunks: Chunks<'_>| {
             let context = &context.naming_sharers(names);
-            let person = &Person::find(context, &slots, &key, query.inferred)?;
+            let person = &Person::find(context, &chunks, &key, query.inferred)?;
             let others = Others::of(context, person)?;
             // This fails only if the request is gone.
             let _ = find.send(());
@@ -88,8 +90,9 @@ impl Reports {
             chunks.end(done)
         };
         let mut chunks = self.stream(caller, operation, self.export_times(), write).await?;
-        // An unknown or shared key is an error of the request, not one within its response.
-        if found.await.is_err() {
+        // An unknown or shared key is an error of the request, not one within its response. The
+        // search of a large workspace takes longer than a request may, so its response begins first.
+        if let Ok(Err(_)) = tokio::time::timeout(RESPONSE_WAIT, found).await {
             chunks.recv().await.transpose()?;
         }
         Ok(chunks)
@@ -135,7 +138,6 @@ impl Export<'_, '_> {
             (*left_out > 0, INFERRED),
             (!self.with_inferred && !elsewhere.as_guest.is_empty(), AS_GUEST),
             (elsewhere.has_mentions, MENTIONS),
-            (elsewhere.is_skipped, UNSEARCHED),
             (self.others.has_unattributed, UNATTRIBUTED),
             (is_truncated, TRUNCATED),
             (!with_audit, WITHOUT_AUDIT),

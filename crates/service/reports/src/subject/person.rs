@@ -19,9 +19,10 @@ use acquaint_query::timeline::Merge;
 use acquaint_query::{Claimants, Reach, ReadContext, Steps, TimelineOptions, certain};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
-use acquaint_storage::{KeyRange, Order, Read, Slot, SlotMap};
+use acquaint_storage::{KeyRange, Order, Read, Slot};
 
 use super::elsewhere::Elsewhere;
+use crate::export::chunks::Chunks;
 
 /// Keys or facts in one read.
 const ROWS: usize = 256;
@@ -52,7 +53,7 @@ pub(super) struct Person {
 impl Person {
     pub(super) fn find(
         context: &ReadContext<'_>,
-        slots: &SlotMap,
+        chunks: &Chunks<'_>,
         key: &ProfileKey,
         with_inferred: bool,
     ) -> Result<Self, Error> {
@@ -84,7 +85,7 @@ impl Person {
             person.add_revoked(context, &mut all)?;
         }
         person.steps = context.steps_of_things(if with_inferred { &all } else { &person.parts })?;
-        person.elsewhere = Elsewhere::search(context, slots, (&person, key), &all)?;
+        person.elsewhere = Elsewhere::search(context, chunks, (&person, key), &all)?;
         let as_guest = person.elsewhere.as_guest.len() as u64;
         let is_empty = all.is_empty() && person.facts.is_empty() && as_guest == 0;
         if let Some(error) = unknown.filter(|_| is_empty) {

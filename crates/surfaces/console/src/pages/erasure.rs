@@ -4,6 +4,8 @@
 //! customer ─► privacy: preview, confirmation ─► receipt ◄─ list
 //! ```
 
+use std::time::{Duration, Instant};
+
 use acquaint_api::erasure::{
     ErasureBody, ErasureCounts, ErasureMode, ErasurePreviewBody, ErasureRequest, ErasureStatus,
     ErasuresQuery,
@@ -24,6 +26,8 @@ use crate::view::{
 
 /// The largest copy of a customer's data. The console holds a response in memory.
 const FILE_BYTES_MAX: usize = 32 << 20;
+/// The time for such a file, which is below that of a request.
+const FILE_TIME_MAX: Duration = Duration::from_secs(50);
 
 /// The terms in the exceptions of an erasure, each with its words.
 const PHRASES: [(&str, &str); 13] = [
@@ -73,12 +77,17 @@ pub(crate) async fn subject_file(
     key: &str,
     format: SubjectFormat,
 ) -> Outcome<Vec<u8>> {
+    let began = Instant::now();
     let mut chunks = service.export_subject(key, SubjectQuery { format, inferred: false }).await?;
     let mut file = Vec::new();
     while let Some(chunk) = chunks.try_next().await? {
         file.extend_from_slice(&chunk);
         if file.len() > FILE_BYTES_MAX {
             let message = format!("the file exceeds limit {FILE_BYTES_MAX}: use `acquaint export`");
+            return Err(ServiceError::refused(ErrorCode::TooLarge, message));
+        }
+        if began.elapsed() > FILE_TIME_MAX {
+            let message = "cannot search this workspace in time for a page: use `acquaint export`";
             return Err(ServiceError::refused(ErrorCode::TooLarge, message));
         }
     }
@@ -239,7 +248,7 @@ fn steps(body: &ErasureBody) -> Markup {
         html! { tr { th scope="row" { (place) } td { (done) } td { (minute(due)) } } }
     };
     html! {
-        @for (place, step) in [("Answers", &body.answers), ("Backups", &body.backups), ("All files", &body.files)] {
+        @for (place, step) in [("Answers", &body.answers), ("Messages of others", &body.search), ("Backups", &body.backups), ("All files", &body.files)] {
             (row(place, &step.done, "not yet", &step.due))
         }
         @for node in &body.nodes {

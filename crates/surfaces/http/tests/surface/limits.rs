@@ -159,3 +159,22 @@ async fn an_open_node_rejects_foreign_pages() {
     let request = request.header("authorization", TOKEN).body(Body::empty()).unwrap();
     assert_eq!(surface.send(request).await.status, 404);
 }
+
+#[tokio::test]
+async fn an_export_that_nobody_reads_loses_its_place() {
+    use http_body_util::BodyExt;
+    use tower::ServiceExt;
+
+    let stall_time_max = std::time::Duration::from_millis(500);
+    let options = Options { exports_in_flight_max: 1, stall_time_max, ..Options::default() };
+    let surface = Surface::with(KEYS, options).await;
+    surface.track("/v1/track", &json!({"userId": "ada", "event": "Viewed"})).await;
+    let request = Request::get("/v1/export?consistency=strong");
+    let request = request.header("authorization", format!("Bearer {TOKEN}")).body(Body::empty());
+    let unread = surface.router.clone().oneshot(request.unwrap()).await.unwrap();
+    assert_eq!(unread.status(), 200);
+    while surface.get("/v1/export").await.status == 503 {
+        tokio::time::sleep(stall_time_max / 10).await;
+    }
+    assert!(unread.into_body().collect().await.is_err(), "a part must not look like the whole");
+}

@@ -16,6 +16,7 @@
 
 mod anchor;
 mod annotations;
+mod hold;
 mod page;
 mod revise;
 mod revised;
@@ -35,6 +36,7 @@ use page::Page;
 
 pub(super) use anchor::add_late;
 pub(super) use annotations::{annotate, mark_annotation};
+pub(super) use hold::change_hold;
 pub(super) use revise::revise;
 pub(super) use revised::add_late_evidence;
 
@@ -68,7 +70,9 @@ pub(super) fn apply(
         let (workspace, mut page) = (refolds.sweeps[next].workspace, Page::new(output.division()));
         revised::advance(workspace, &mut refolds, &mut page, output, batch)?;
         output.report(workspace, page.change());
-    } else if let Some(mut sweep) = refolds.sweeps.pop_front() {
+    } else if let Some(next) = refolds.sweeps.iter().position(|sweep| !sweep.is_held())
+        && let Some(mut sweep) = refolds.sweeps.remove(next)
+    {
         let (workspace, mut page) = (sweep.workspace, Page::new(output.division()));
         if !advance(&mut sweep, &mut refolds, slots, &mut page, batch)? {
             refolds.sweeps.push_front(sweep);

@@ -12,17 +12,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
 use acquaint_profile::reading::Shelf;
-use acquaint_profile::{Day, Flags, Timestamp, WorkspaceId};
+use acquaint_profile::{Day, Flags, IdentifierId, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
-use acquaint_storage::row::{
-    InteractionRow, RefoldsRow, SeenRow, Selection, StoredBytesRow, StrandRow, Sweep,
-};
+use acquaint_storage::row::{InteractionRow, SeenRow, StoredBytesRow, StrandRow};
 use acquaint_storage::{
-    Batch, Error, Key, KeyRange, MessageHash, Order, Read, RollupId, Slot, codec,
+    Batch, Error, InteractionId, Key, KeyRange, MessageHash, Order, Read, RollupId, Slot, codec,
 };
 
 use super::page::Page;
-use super::{annotations, new_sweep, refolds, revised};
+use super::{annotations, hold, refolds, revised};
 use crate::machine::outbox::Output;
 use crate::machine::seen::MessageAt;
 use crate::rollups::notable_key;
@@ -35,31 +33,24 @@ pub(crate) fn revise(
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let (mut refolds, mut page) = (refolds(batch)?, Page::new(output.division()));
-    let (mut strands, mut days) = (BTreeSet::new(), BTreeSet::new());
+    let mut strands = BTreeSet::new();
+    // The first and the last revised key of each day.
+    let mut days = BTreeMap::new();
     for revision in revisions {
-        let (anchor, day) = (revision.anchor, revision.time.day());
+        let Revision { anchor, time, row, .. } = revision;
         if let Some(old) = edit(workspace, revision, batch)? {
-            page.note(anchor, old.strand, day);
+            page.note(anchor, old.strand, time.day());
             strands.insert((anchor, old.strand));
-            days.insert((anchor, day));
+            days.entry((anchor, time.day())).or_insert([(time, row); 2])[1] = (time, row);
         }
     }
-    for (anchor, day) in days {
-        let (from, to) = (day.start(), Day(day.0 + 1).start());
-        if is_empty(
-            &KeyRange::interactions_between(workspace, &anchor, Some(from), Some(to)),
-            batch,
-        )? {
+    for ((anchor, day), keys) in days {
+        if is_empty_day(workspace, anchor, keys, batch)? {
             RollupId { workspace, anchor, day: Some(day) }.delete(batch)?;
         }
     }
     for (anchor, strand) in strands {
-        for selection in
-            [Selection::RevisedAnchor, Selection::RevisedStrand(strand, BTreeMap::new())]
-        {
-            let sweep = Sweep { anchor: Some(anchor), ..new_sweep(workspace, selection) };
-            enqueue(&mut refolds, sweep, batch);
-        }
+        hold::note_revision(&mut refolds, (workspace, anchor), strand, batch);
     }
     for place in retracted {
         delete_empty_rows(workspace, place, batch)?;
@@ -70,19 +61,23 @@ pub(crate) fn revise(
     Ok(AnchorsOutcome::Refolded)
 }
 
-/// Adds work. Sums of the same rows begin again, because they can include a removed interaction.
-fn enqueue(refolds: &mut RefoldsRow, new: Sweep, batch: &mut Batch<'_>) {
-    let is_of_anchor = |old: &Sweep| (old.workspace, old.anchor) == (new.workspace, new.anchor);
-    if refolds.sweeps.front().is_some_and(is_of_anchor) {
-        batch.delete(&Key::RefoldSums { group: batch.group() });
-    }
-    refolds.sweeps.retain(|old| match (&old.selection, &new.selection) {
-        (Selection::RevisedStrand(one, _), Selection::RevisedStrand(other, _)) => {
-            one != other || !is_of_anchor(old)
-        }
-        (one, other) => one != other || !is_of_anchor(old),
-    });
-    refolds.sweeps.push_back(new);
+/// Whether no interaction is left on the day of these revised keys.
+fn is_empty_day(
+    workspace: WorkspaceId,
+    anchor: IdentifierId,
+    [first, last @ (time, row)]: [(Timestamp, InteractionId); 2],
+    batch: &Batch<'_>,
+) -> Result<bool, Error> {
+    let (from, to) = (time.day().start(), Day(time.day().0 + 1).start());
+    let day = || KeyRange::interactions_between(workspace, &anchor, Some(from), Some(to));
+    let key = Key::Interaction { slot: Slot::of(&anchor), workspace, anchor, time, row };
+    // The rows ahead of the revisions come first. Behind them, each command would have to skip the
+    // tombstones of all earlier ones.
+    let ahead = match last < first {
+        true => batch.scan_bytes(&day().before(&key), Order::Descending, 1)?,
+        false => batch.scan_bytes(&day().after(&key), Order::Ascending, 1)?,
+    };
+    Ok(ahead.is_empty() && is_empty(&day(), batch)?)
 }
 
 /// Changes one interaction. Returns its earlier row, if it is stored.

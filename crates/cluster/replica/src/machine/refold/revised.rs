@@ -76,11 +76,12 @@ pub(crate) fn add_late_evidence(
 /// The evidence of a strand by source, without identifiers.
 type Sums = BTreeMap<String, Evidence>;
 
+/// A strand of a workspace.
 #[derive(Clone, Copy)]
-struct Strand {
-    workspace: WorkspaceId,
-    anchor: IdentifierId,
-    strand: StrandId,
+pub(super) struct Strand {
+    pub(super) workspace: WorkspaceId,
+    pub(super) anchor: IdentifierId,
+    pub(super) strand: StrandId,
 }
 
 impl Strand {
@@ -125,6 +126,19 @@ impl Strand {
         Ok(false)
     }
 
+    /// Retracts the evidence. The row keeps the identifiers, so a refold can give it back to the
+    /// messages that stay.
+    pub(super) fn suspend(self, output: &mut Output, batch: &mut Batch<'_>) -> Result<(), Error> {
+        let Some(row) = batch.get::<StrandRow>(&self.key())? else { return Ok(()) };
+        let empty = row.sources.keys().map(|source| (source.clone(), self.no_evidence(source)));
+        self.replace(&mut empty.collect(), output, batch)
+    }
+
+    fn key(self) -> Key {
+        let Self { workspace, anchor, strand } = self;
+        Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand }
+    }
+
     /// Replaces the evidence that differs with its next revision. A retraction has ids only.
     fn replace(
         self,
@@ -132,8 +146,7 @@ impl Strand {
         output: &mut Output,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        let Self { workspace, anchor, strand } = self;
-        let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
+        let key = self.key();
         let Some(mut row) = batch.get::<StrandRow>(&key)? else { return Ok(()) };
         for (source, old) in std::mem::take(&mut row.sources) {
             let mut new = match sums.remove(&source) {
@@ -143,7 +156,7 @@ impl Strand {
             new.revision = old.revision;
             if new != old {
                 new.revision = old.revision.saturating_add(1);
-                row.last_outbox = Some(output.emit(workspace, new.clone()));
+                row.last_outbox = Some(output.emit(self.workspace, new.clone()));
             }
             if !new.identifiers.is_empty() {
                 row.sources.insert(source, new);
