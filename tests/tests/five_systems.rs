@@ -195,15 +195,6 @@ async fn customer(server: &Server) -> Value {
     for part in ["orders", "matters", "conversations"] {
         all[part] = read(server, &format!("{PROFILE}/{part}")).await[part].take();
     }
-    // A refusal is copied to the customers that are known at its arrival, so the number of copies
-    // depends on the order.
-    let export = String::from_utf8(server.export_settled().await).unwrap();
-    let copies = export.matches(r#""messageId":"statement-copy-"#).count() as u64;
-    for count in ["seen/interactions", "kinds/track", "channels/whatsapp", "events/Consent Updated"]
-    {
-        let count = all.pointer_mut(&format!("/profile/{count}")).unwrap();
-        *count = (count.as_u64().unwrap() - copies).into();
-    }
     all
 }
 

@@ -61,10 +61,10 @@ fn rollup_by(
 ) -> Result<Rollup, Error> {
     let mut rollup = rollup_of(reading.interaction)?.with_story(reading);
     rollup.apply_trait_rules(trait_rules);
-    Ok(match opt_outs {
-        Some(opt_outs) => rollup.with_opt_out(reading, opt_outs),
-        None => rollup,
-    })
+    if let Some(opt_outs) = opt_outs {
+        rollup = rollup.with_opt_out(reading, opt_outs);
+    }
+    Ok(rollup.with_decisions(reading.interaction))
 }
 
 /// The key of an interaction on a shelf of the index.

@@ -28,13 +28,22 @@ impl<'a> Rivals<'a> {
     fn add_opt_outs(&mut self, other: Self) {
         for (entry, is_public) in [(other.trusted, false), (other.public, true)] {
             if let Some(opt_out) = entry.filter(|entry| entry.value == Consent::Refused) {
+                // The grant of a page can be that of another browser, so it lifts nothing here.
+                self.public.take_if(|held| is_public && held.value != Consent::Refused);
                 self.add(opt_out, is_public);
             }
         }
     }
 
     fn in_force(self, subject: &'a str) -> Option<InForce<'a, str, Consent>> {
-        let entry = self.trusted.or(self.public)?;
+        // A later opt-out holds from any sender.
+        let opt_out = self.public.filter(|opt_out| {
+            opt_out.value == Consent::Refused
+                && self
+                    .trusted
+                    .is_some_and(|held| held.value != Consent::Refused && opt_out.outranks(held))
+        });
+        let entry = opt_out.or(self.trusted).or(self.public)?;
         let claimed = self.public.filter(|claim| claim.value != entry.value);
         Some(InForce { subject, entry, claimed })
     }

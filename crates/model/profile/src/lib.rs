@@ -26,6 +26,7 @@
 #![warn(clippy::float_arithmetic)]
 
 mod consent_purposes;
+mod consent_sum;
 mod consents_in_force;
 mod digest;
 mod error;
@@ -49,6 +50,7 @@ pub use consent_purposes::{
     BUILTIN_PURPOSES, ConsentPurposes, MARKETING, builtin_purpose, purpose_key, same_purpose,
     unknown_purpose,
 };
+pub use consent_sum::{ConsentSum, Place};
 pub use digest::{IdentifierId, KeyId, StrandId, strand_id};
 pub use error::Error;
 pub use identifier::{
@@ -57,7 +59,7 @@ pub use identifier::{
 };
 pub use identity_secret::IdentitySecret;
 pub use interaction::{
-    Annotation, Channel, FactEvent, Flags, Inference, Interaction, Kind, MessageId, Trust,
+    Annotation, Browser, Channel, FactEvent, Flags, Inference, Interaction, Kind, MessageId, Trust,
 };
 pub use monoid::{Monoid, Semilattice};
 pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use acquaint_access::Workspace;
 use acquaint_api::imports::SNAPSHOT_MEMBER;
 use acquaint_profile::reading::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, LIST_NAMES, Reading, Role};
-use acquaint_profile::{FactEvent, Flags, Interaction, Kind, Value};
+use acquaint_profile::{Browser, FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
 
 /// The properties of the events that state a preference or a consent.
@@ -68,7 +68,9 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     let snapshot = context.remove_entry(SNAPSHOT_MEMBER);
     let categories = context.get("consent").and_then(|consent| consent.get("categoryPreferences"));
     context.retain(|name, value| {
-        name == "traits" && has_members(value) || is_removal && name == ACCOUNT_IN_CONTEXT
+        name == "traits" && has_members(value)
+            || name == Browser::MEMBER
+            || is_removal && name == ACCOUNT_IN_CONTEXT
     });
     if let Some(categories) = categories.filter(has_members) {
         let consent = BTreeMap::from([("categoryPreferences".to_owned(), categories)]);

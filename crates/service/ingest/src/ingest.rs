@@ -1,6 +1,5 @@
 //! The steps of a request with messages.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -11,7 +10,7 @@ use acquaint_audit::Audit;
 use acquaint_config::IngestConfig;
 use acquaint_error::Error;
 use acquaint_priority::yield_to_lookups;
-use acquaint_profile::{Interaction, WorkspaceId};
+use acquaint_profile::{Interaction, MessageId, WorkspaceId};
 use acquaint_query::Query;
 use acquaint_replica::{Erasures, LastEvidence, LocalReplica, proposals, rollups};
 use acquaint_storage::command::{MessageOutcome, UNDO_COMMANDS};
@@ -47,7 +46,7 @@ pub(crate) struct NormalizedRequest {
     pub(crate) has_recorded: bool,
     /// The refusals that may have to be stated again.
     pub(crate) refusals: Vec<Refusal>,
-    /// The addresses whose stored refusals the messages can take to a customer, or away.
+    /// The addresses whose stored opt-outs the messages can take to a customer.
     pub(crate) links: Vec<AddressLink>,
     /// The messages that count only if an erased person has returned.
     pub(crate) undated: Undated,
@@ -189,14 +188,7 @@ impl Ingest {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }
         let refusals = std::mem::take(&mut request.refusals);
-        let mut refused = BTreeSet::new();
-        if !request.links.is_empty() {
-            let links = std::mem::take(&mut request.links);
-            refused = Box::pin(self.refused_addresses(workspace.id, links)).await?;
-        }
-        if !refused.is_empty() {
-            Box::pin(self.keep_refusals(caller, &normalizer, refused.clone(), &mut permit)).await?;
-        }
+        let links = std::mem::take(&mut request.links);
         let mut report = if normalizer.may_restore && request.has_recorded {
             self.check_restored(&request.entries)?;
             // It is boxed to keep the future of other requests small.
@@ -209,14 +201,9 @@ impl Ingest {
         if !refusals.is_empty() {
             Box::pin(self.pass_on(caller, &normalizer, refusals, &mut permit, &mut report)).await?;
         }
-        if !refused.is_empty() {
-            if !report.position.identified {
-                Box::pin(self.local.catch_up()).await?;
-            }
-            let kept = self.keep_refusals(caller, &normalizer, refused, &mut permit);
-            for stored in Box::pin(kept).await? {
-                report.position.groups.extend(stored.position.groups);
-            }
+        if !links.is_empty() {
+            let kept = self.keep_refusals(caller, &normalizer, links, &mut permit, &mut report);
+            Box::pin(kept).await?;
         }
         Ok(report)
     }
@@ -257,8 +244,11 @@ impl Ingest {
                 conclude(&mut verdicts[index], outcome);
             }
         }
-        self.count(&verdicts, caller.label());
-        let counts = source_counts::of_request(&verdicts, normalizer.received, caller.trust);
+        // Nobody has sent the copies of an opt-out.
+        let is_copy = |id: &String| id.starts_with(MessageId::COPY);
+        let sent = || verdicts.iter().filter(|one| !one.message_id.as_ref().is_some_and(is_copy));
+        self.count(sent(), caller.label());
+        let counts = source_counts::of_request(sent(), normalizer.received, caller.trust);
         if let Err(error) = self.usage.count_source(workspace.id, normalizer.source, &counts).await
         {
             // The messages are stored. Only their counts are lost.
@@ -362,7 +352,7 @@ impl Ingest {
         error
     }
 
-    fn count(&self, verdicts: &[Verdict], key: &str) {
+    fn count<'a>(&self, verdicts: impl Iterator<Item = &'a Verdict>, key: &str) {
         let metrics = &self.metrics;
         for verdict in verdicts {
             let label = match verdict.verdict {
@@ -413,18 +403,18 @@ fn normalize(
         verdict.notes.push(Note::NoOp);
         return verdict;
     }
-    let has_refusal =
-        !is_recorded && Consents::of(&message, &normalizer.workspace.story.aliases).has_refusal;
+    let consents = Consents::of(&message, &normalizer.workspace.story.aliases);
     let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {
-            if has_refusal {
+            if consents.has_refusal && !is_recorded {
                 let interaction = &normalized.message.interaction;
                 request.refusals.extend(Refusal::of(normalizer.workspace, index, interaction));
             }
             if !is_recorded {
-                AddressLink::add_all(normalizer.workspace, &normalized.message, &mut request.links);
+                let (workspace, links) = (normalizer.workspace, &mut request.links);
+                AddressLink::add_all(workspace, &normalized.message, &consents, links);
             }
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_ingest::{Ingest, Reach, stored_copies};
+use acquaint_ingest::{Ingest, stored_copies};
 use acquaint_profile::{IdentifierId, Interaction, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker, proposals};
@@ -54,7 +54,7 @@ impl Cursor {
                 let mut identifiers = row.sources.values().flat_map(|one| &one.identifiers);
                 let own = identifiers.find(|one| one.id.0 == anchor.0);
                 if is_new && own.is_none_or(|own| context.is_address(own.rank)) {
-                    copies.extend(stored_copies(context, anchor, Reach::Holders)?);
+                    copies.extend(stored_copies(context, anchor)?);
                 }
             }
             if is_last {

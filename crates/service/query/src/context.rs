@@ -388,8 +388,8 @@ impl<'a> ReadContext<'a> {
 
     fn sum_of(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.add_up(profile, wanted)?;
-        self.restore_refusals(profile, &sum.refused, &mut sum.rollup)?;
-        self.keep_opt_outs(profile, &mut sum.rollup);
+        self.settle_consents(profile, &sum.consents, &mut sum.rollup.consents)?;
+        self.narrow_consents(profile, &mut sum.rollup.consents, None);
         Ok(sum)
     }
 

@@ -44,6 +44,7 @@ pub use addressee::{Addressee, CLAIMANTS_MAX, Claimants, Holders, Reach};
 pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};
+pub use fold::anchor_consents::AnchorConsents;
 pub use fold::attribution::Attribution;
 pub use fold::extent::{Part, certain};
 pub use fold::shelves::Depth;

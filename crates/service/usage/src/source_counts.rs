@@ -159,7 +159,11 @@ fn counted_as<'a, T>(sources: &BTreeMap<String, T>, source: &'a str) -> &'a str 
 }
 
 /// The totals of one request.
-pub fn of_request(verdicts: &[Verdict], received: Timestamp, trust: Trust) -> SourceTotals {
+pub fn of_request<'a>(
+    verdicts: impl DoubleEndedIterator<Item = &'a Verdict>,
+    received: Timestamp,
+    trust: Trust,
+) -> SourceTotals {
     let mut totals = SourceTotals::new(received, trust);
     let sample = |verdict: &Verdict, detail: Option<&String>| SourceSample {
         received,
@@ -171,7 +175,7 @@ pub fn of_request(verdicts: &[Verdict], received: Timestamp, trust: Trust) -> So
         detail: detail.map(|text| bounded(text, DETAIL_BYTES_MAX).to_owned()),
     };
     // The last messages are the latest ones, and their samples are kept.
-    for verdict in verdicts.iter().rev() {
+    for verdict in verdicts.rev() {
         match verdict.verdict {
             VerdictKind::Accepted => {
                 totals.accepted += 1;

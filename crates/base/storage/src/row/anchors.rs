@@ -105,7 +105,7 @@ impl RollupRow {
 
     /// Decodes only some parts of a row. One of an early version has all of them.
     pub fn decode_parts(bytes: &[u8], reader: &PartReader) -> Result<Self, Error> {
-        let body = Body::of::<Self>(bytes).filter(|body| matches!(body.version, 3..=5));
+        let body = Body::of::<Self>(bytes).filter(|body| matches!(body.version, 3..=6));
         let Some(mut body) = body.filter(|_| reader.parts() != Parts::ALL) else {
             return codec::decode(bytes);
         };
@@ -114,11 +114,17 @@ impl RollupRow {
         if body.version >= 4 {
             rollup.story = reader.story(&mut body)?;
         }
-        if body.version == 5 && reader.parts().traits {
-            let wrong = |message: &str| broken::<Self>(Self::VERSION, message.to_owned());
-            rollup.set_precedences(body.next()?).map_err(wrong)?;
+        if body.version == 6 {
+            rollup.decisions = body.next()?;
+        }
+        if body.version >= 5 && reader.parts().traits {
+            rollup.set_precedences(body.next()?).map_err(Self::wrong)?;
         }
         Ok(Self { rollup, has_texts, has_overflow })
+    }
+
+    fn wrong(message: &str) -> Error {
+        broken::<Self>(Self::VERSION, message.to_owned())
     }
 
     /// The row with a body of version 4.
@@ -129,15 +135,18 @@ impl RollupRow {
     }
 }
 
-/// Version 1 was the rollup alone. Version 2 had no overflow row, version 3 no story, and version 4
-/// no precedences.
+/// Version 1 was the rollup alone. Version 2 had no overflow row, version 3 no story, version 4 no
+/// precedences, and version 5 no decisions.
 impl Stored for RollupRow {
     const NAME: &'static str = "RollupRow";
-    const VERSION: u8 = 5;
+    const VERSION: u8 = 6;
 
     fn version(&self) -> u8 {
-        if self.rollup.has_precedences() {
+        if !self.rollup.decisions.is_empty() {
             return Self::VERSION;
+        }
+        if self.rollup.has_precedences() {
+            return 5;
         }
         if self.rollup.story == StorySum::default() { 3 } else { 4 }
     }
@@ -148,7 +157,13 @@ impl Stored for RollupRow {
             2 => (decode_body(Self::NAME, version, body)?, false),
             3 => decode_body(Self::NAME, version, body)?,
             4 => return decode_body(Self::NAME, version, body).map(Self::with_story),
-            _ => return Err(broken::<Self>(version, "expected version 1 to 5".to_owned())),
+            5 => {
+                let (earlier, precedences) = decode_body(Self::NAME, version, body)?;
+                let mut row = Self::with_story(earlier);
+                row.rollup.set_precedences(precedences).map_err(Self::wrong)?;
+                return Ok(row);
+            }
+            _ => return Err(broken::<Self>(version, "expected version 1 to 6".to_owned())),
         };
         Ok(Self { rollup, has_texts, has_overflow })
     }
@@ -160,18 +175,19 @@ impl Serialize for RollupRow {
             ((&self.rollup, self.has_texts, self.has_overflow), &self.rollup.story);
         match self.version() {
             3 => first.serialize(serializer),
-            version => {
-                let precedences = (version == Self::VERSION).then(|| self.rollup.precedences());
-                extended((first, story), precedences, serializer)
-            }
+            4 => (first, story).serialize(serializer),
+            5 => (first, story, self.rollup.precedences()).serialize(serializer),
+            _ => (first, story, &self.rollup.decisions, self.rollup.precedences())
+                .serialize(serializer),
         }
     }
 }
 
 impl<'de> Deserialize<'de> for RollupRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (earlier, precedences) = Deserialize::deserialize(deserializer)?;
+        let (earlier, decisions, precedences) = Deserialize::deserialize(deserializer)?;
         let mut row = Self::with_story(earlier);
+        row.rollup.decisions = decisions;
         row.rollup.set_precedences(precedences).map_err(serde::de::Error::custom)?;
         Ok(row)
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use acquaint_identity::{Evidence, FactId};
-use acquaint_profile::rollup::StorySum;
+use acquaint_profile::rollup::{Precedence, StorySum};
 use acquaint_profile::{IdentifierId, Rollup, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -131,21 +131,43 @@ pub struct RefoldSumsRow {
     pub day: (Rollup, bool),
 }
 
+/// The body of version 3: the last interaction, the sums, their stories and their precedences.
+type RankedSums = (
+    Option<(Timestamp, InteractionId, StrandId)>,
+    (Rollup, bool),
+    (Rollup, bool),
+    (StorySum, StorySum),
+    Vec<Precedence>,
+    Vec<Precedence>,
+);
+
 impl RefoldSumsRow {
+    fn with_precedences(
+        (last, total, day, stories, of_total, of_day): RankedSums,
+    ) -> Result<Self, &'static str> {
+        let mut sums = Self { last, total, day }.with_stories(stories);
+        sums.total.0.set_precedences(of_total)?;
+        sums.day.0.set_precedences(of_day)?;
+        Ok(sums)
+    }
+
     fn with_stories(mut self, stories: (StorySum, StorySum)) -> Self {
         (self.total.0.story, self.day.0.story) = stories;
         self
     }
 }
 
-/// Version 1 had no story, and version 2 no precedences.
+/// Version 1 had no story, version 2 no precedences, and version 3 no decisions.
 impl Stored for RefoldSumsRow {
     const NAME: &'static str = "RefoldSumsRow";
-    const VERSION: u8 = 3;
+    const VERSION: u8 = 4;
 
     fn version(&self) -> u8 {
-        if self.total.0.has_precedences() || self.day.0.has_precedences() {
+        if !self.total.0.decisions.is_empty() || !self.day.0.decisions.is_empty() {
             return Self::VERSION;
+        }
+        if self.total.0.has_precedences() || self.day.0.has_precedences() {
+            return 3;
         }
         if self.total.0.story == StorySum::default() { 1 } else { 2 }
     }
@@ -154,7 +176,11 @@ impl Stored for RefoldSumsRow {
         let ((last, total, day), stories) = match version {
             1 => (decode_body(Self::NAME, version, body)?, Default::default()),
             2 => decode_body(Self::NAME, version, body)?,
-            _ => return Err(broken::<Self>(version, "expected version 1 to 3".to_owned())),
+            3 => {
+                let sums = Self::with_precedences(decode_body(Self::NAME, version, body)?);
+                return sums.map_err(|message| broken::<Self>(version, message.to_owned()));
+            }
+            _ => return Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
         };
         Ok(Self { last, total, day }.with_stories(stories))
     }
@@ -164,12 +190,14 @@ impl Serialize for RefoldSumsRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let first = (&self.last, &self.total, &self.day);
         let ((total, _), (day, _)) = (&self.total, &self.day);
+        let second = (first, &total.story, &day.story);
         match self.version() {
             1 => first.serialize(serializer),
+            2 => second.serialize(serializer),
             version => {
-                let precedences =
-                    (version == Self::VERSION).then(|| (total.precedences(), day.precedences()));
-                extended((first, &total.story, &day.story), precedences, serializer)
+                let decisions =
+                    (version == Self::VERSION).then_some((&total.decisions, &day.decisions));
+                extended((second, total.precedences(), day.precedences()), decisions, serializer)
             }
         }
     }
@@ -177,10 +205,9 @@ impl Serialize for RefoldSumsRow {
 
 impl<'de> Deserialize<'de> for RefoldSumsRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (last, total, day, stories, of_total, of_day) = Deserialize::deserialize(deserializer)?;
-        let mut sums = Self { last, total, day }.with_stories(stories);
-        sums.total.0.set_precedences(of_total).map_err(serde::de::Error::custom)?;
-        sums.day.0.set_precedences(of_day).map_err(serde::de::Error::custom)?;
+        let (earlier, decisions) = Deserialize::deserialize(deserializer)?;
+        let mut sums = Self::with_precedences(earlier).map_err(serde::de::Error::custom)?;
+        (sums.total.0.decisions, sums.day.0.decisions) = decisions;
         Ok(sums)
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use acquaint_profile::Kind;
 use acquaint_profile::reading::{Reading, Role, plain_name};
-use acquaint_profile::{Flags, Kind};
 use acquaint_story::Report;
 
 use super::Event;
@@ -36,7 +36,7 @@ impl History {
     /// Adds an interaction, in any order and any number of times. `shown` is the same one as the
     /// reader may see it. The history serves only conditions of these definitions.
     pub fn add(&mut self, sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) {
-        if !is_event(sent) || sent.interaction.flags.contains(Flags::REVOKED) {
+        if !is_event(sent) || !sent.interaction.is_counted() {
             return;
         }
         let is_routine = sent.role == Role::Routine;

@@ -9,7 +9,7 @@ mod interest;
 mod page;
 
 use acquaint_profile::reading::{Reading, Shelf};
-use acquaint_profile::{Flags, MessageId, Timestamp};
+use acquaint_profile::{MessageId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 pub use basis::Basis;
@@ -43,11 +43,11 @@ pub struct Arrival {
 }
 
 impl Entry {
-    /// The entry of an interaction whose row has this size. A revoked one has none: it is in no
-    /// count of its profile.
+    /// The entry of an interaction whose row has this size. One that is in no count of its
+    /// profile has none.
     pub fn of(reading: &Reading<'_>, bytes: usize, definitions: &Definitions) -> Option<Self> {
         let interaction = reading.interaction;
-        if interaction.flags.contains(Flags::REVOKED) {
+        if !interaction.is_counted() {
             return None;
         }
         let delay_ms = |received: Timestamp| received.0 - interaction.time.0;

@@ -19,6 +19,8 @@ impl MessageId {
     pub const FIRST_STATEMENT: &str = "first-statement-";
     /// The prefix of a further copy of a refusal, under another identifier.
     pub const COPY: &str = "statement-copy-";
+    /// The prefix of such a copy under an address, which holds for all customers of the address.
+    pub const ADDRESS_COPY: &str = "statement-copy-address-";
     /// The prefix of an id that an import has derived from the content of a line.
     pub const LINE: &str = "line-";
 

@@ -1,6 +1,7 @@
 //! Interactions: normalized messages.
 
 mod annotation;
+mod browser;
 mod channel;
 mod fact_event;
 mod flags;
@@ -15,6 +16,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 pub use annotation::{Annotation, Inference};
+pub use browser::Browser;
 pub use channel::Channel;
 pub use fact_event::FactEvent;
 pub use flags::Flags;
@@ -102,6 +104,17 @@ impl Interaction {
     /// Whether it is revoked, and no record of a refusal. No timeline shows it.
     pub fn is_taken_back(&self) -> bool {
         self.flags.contains(Flags::REVOKED) && !self.is_refusal()
+    }
+
+    /// Whether the store has made it, to keep an opt-out with a customer.
+    pub fn is_opt_out_copy(&self) -> bool {
+        self.message_id.is(MessageId::COPY) && self.is_refusal()
+    }
+
+    /// Whether it counts as an interaction of its customer. If not, only its opt-outs have an
+    /// effect.
+    pub fn is_counted(&self) -> bool {
+        !self.flags.contains(Flags::REVOKED) && !self.is_opt_out_copy()
     }
 
     /// Whether it is the event `Consent Updated` with a refusal.

@@ -160,7 +160,12 @@ impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Latest<K, V, MAX> {
     /// Whether a trusted entry of this map overrules an entry of `other` from a public key. The
     /// values do not matter: otherwise the holder of a public key could find them by trying.
     pub(crate) fn overrules(&self, other: &Self) -> bool {
-        let mut claims = other.entries.iter().filter(|(key, _)| key.public);
+        self.overrules_where(other, |_| true)
+    }
+
+    /// The same, if only some entries of public keys can be overruled.
+    pub(crate) fn overrules_where(&self, other: &Self, yields: impl Fn(&Entry<V>) -> bool) -> bool {
+        let mut claims = other.entries.iter().filter(|(key, entry)| key.public && yields(entry));
         claims.any(|(key, _)| {
             // The trusted entry of the subject is the last one before that of a public key.
             let before = self.entries.range((Bound::Unbounded, Bound::Excluded(key))).next_back();

@@ -14,6 +14,7 @@
 
 mod consent;
 mod days;
+mod decisions;
 mod facts;
 mod latest;
 mod ledger;
@@ -33,6 +34,8 @@ use serde::{Deserialize, Serialize};
 
 pub use consent::Consent;
 pub use days::Days;
+pub(crate) use decisions::Decider;
+pub use decisions::{BROWSER_PURPOSES_MAX, BROWSERS_MAX, Decisions};
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
 pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX};
 pub use not_taken::{FactNotTaken, facts_not_taken};
@@ -48,7 +51,7 @@ pub use tally::Tally;
 pub use trait_rules::{TraitRule, TraitRules};
 
 use crate::reading::{OptOuts, Reading};
-use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Trust, Value};
+use crate::{Channel, Currency, Interaction, Kind, Map, Monoid, Trust, Value};
 
 /// The maximum number of traits.
 pub const TRAITS_MAX: usize = 256;
@@ -74,6 +77,9 @@ pub const KINDS_MAX: usize = 6;
 /// The number of survey types.
 pub const SURVEYS_MAX: usize = 3;
 
+/// The newest consent for each purpose.
+pub type Consents = Latest<String, Consent, CONSENTS_MAX>;
+
 /// The sum of interactions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rollup {
@@ -90,7 +96,7 @@ pub struct Rollup {
     /// The newest value of each preference.
     pub preferences: Latest<PreferenceKey, Preference, PREFERENCES_MAX>,
     /// The newest consent for each purpose.
-    pub consents: Latest<String, Consent, CONSENTS_MAX>,
+    pub consents: Consents,
     /// The groups of the customer, each with its newest traits.
     pub groups: Latest<String, Map, GROUPS_MAX>,
     /// Orders and refunds of the sources that count, by currency: see
@@ -107,13 +113,16 @@ pub struct Rollup {
     /// The part for the story. Rows store it after the rest, whose bytes earlier programs read.
     #[serde(skip)]
     pub story: StorySum,
+    /// The decisions on consents by their senders. Rows store them last.
+    #[serde(skip)]
+    pub decisions: Decisions,
 }
 
 impl Rollup {
-    /// The rollup of one interaction. That of a revoked one has only its refusals.
+    /// The rollup of one interaction. That of a revoked one or of a copy has only its opt-outs.
     pub fn of(interaction: &Interaction) -> Self {
         let rollup = facts::of(interaction);
-        if !interaction.flags.contains(Flags::REVOKED) {
+        if interaction.is_counted() {
             return rollup;
         }
         let mut consents = rollup.consents;
@@ -151,8 +160,9 @@ impl Rollup {
 
     /// Whether a trusted statement of this rollup keeps a statement in `other` from taking effect.
     pub fn overrules(&self, other: &Self) -> bool {
+        let is_grant = |entry: &Entry<Consent>| entry.value != Consent::Refused;
         self.traits.overrules(&other.traits)
-            || self.consents.overrules(&other.consents)
+            || self.consents.overrules_where(&other.consents, is_grant)
             || self.preferences.overrules(&other.preferences)
             || self.groups.overrules(&other.groups)
             || other.story.ledger.is_empty()
@@ -199,6 +209,7 @@ impl Monoid for Rollup {
             sentiment: Scores::empty(),
             active_days: Days::empty(),
             story: StorySum::empty(),
+            decisions: Decisions::empty(),
         }
     }
 
@@ -217,6 +228,7 @@ impl Monoid for Rollup {
         self.sentiment.merge(&other.sentiment);
         self.active_days.merge(&other.active_days);
         self.story.merge(&other.story);
+        self.decisions.merge(&other.decisions);
     }
 
     fn absorb(&mut self, other: Self) {
@@ -234,5 +246,6 @@ impl Monoid for Rollup {
         self.sentiment.absorb(other.sentiment);
         self.active_days.absorb(other.active_days);
         self.story.absorb(other.story);
+        self.decisions.absorb(other.decisions);
     }
 }

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
 
 use super::{
-    CURRENCIES_MAX, EVENTS_MAX, GROUPS_MAX, Latest, Ledger, ORDER_ENTRIES_MAX, Origin,
+    CURRENCIES_MAX, Decisions, EVENTS_MAX, GROUPS_MAX, Latest, Ledger, ORDER_ENTRIES_MAX, Origin,
     PREFERENCES_MAX, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
 };
 use crate::reading::OrderStep;
@@ -146,6 +146,7 @@ impl PartReader {
             sentiment: fields.next()?,
             active_days: fields.next()?,
             story: StorySum::default(),
+            decisions: Decisions::empty(),
         })
     }
 

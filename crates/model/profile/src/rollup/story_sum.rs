@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Days, Ledger, Rollup, facts};
 use crate::reading::{Reading, Role};
-use crate::{Flags, Interaction, Monoid};
+use crate::{Interaction, Monoid};
 
 /// The properties that surveys and sentiment are read from.
 const SCORES: [&str; 3] = ["survey", "score", "sentiment"];
@@ -25,7 +25,7 @@ impl Rollup {
     #[must_use]
     pub fn with_story(mut self, reading: &Reading<'_>) -> Self {
         self.story.notable = reading.role.shelf().is_some().into();
-        if reading.interaction.flags.contains(Flags::REVOKED) {
+        if !reading.interaction.is_counted() {
             return self;
         }
         self.story.interactions = 1;

@@ -63,7 +63,8 @@ fn a_public_key_changes_no_statement_of_a_server() {
         (
             say("public", late, json!(false)),
             say("server", early, json!(true)),
-            apart(true, json!(false)),
+            // A later opt-out holds from any sender.
+            json!({"ads": false, "diet": "true!false", "city": true, "acme": true}),
         ),
         (
             say("public", early, json!(true)),
@@ -210,7 +211,7 @@ fn a_rollup_overrules_what_public_keys_say_of_the_same() {
     };
     let time = "2025-01-01";
     let server = rollup(&say("server", time, json!(true)));
-    // The value must not matter, or a public key could find it by trying.
+    // The server's value must not matter, or a public key could find it by trying.
     for value in [json!(false), json!(true)] {
         for message in say("public", time, value) {
             assert!(server.overrules(&Rollup::of(&message)), "{message:?}");

@@ -10,6 +10,7 @@ mod draw;
 mod frozen;
 mod idempotent;
 mod identity;
+mod opt_outs;
 mod order;
 mod receipt;
 mod trait_rules;

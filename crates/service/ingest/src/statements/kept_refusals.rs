@@ -1,9 +1,9 @@
-//! Copies of refusals that are stored already.
+//! Copies of opt-outs that are stored already.
 //!
-//! - A customer who gets an address after its refusal has that refusal only through the address.
-//!   So each message that links a refused address gives a copy to its owner: before the message,
-//!   which can take the address away, and after it, since it can give the address to somebody.
-//! - The sweep after an upgrade gives the same copies to all customers of an address.
+//! - An opt-out by an address reaches all its customers, also those who come later. So a message
+//!   that gives such an address to somebody is followed by the copies that its customers lack.
+//! - They are stored before the response. After a crash, the retry of the message completes them.
+//! - The sweep after an upgrade gives the same copies.
 //! - Such a copy has the original time, so a later grant stands.
 
 use std::collections::BTreeSet;
@@ -13,32 +13,25 @@ use acquaint_api::tracking::Report;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts, StatementKey};
 use acquaint_profile::{
-    Form, IdentifierId, Identifiers, Interaction, MessageId, Strength, Timestamp, WorkspaceId,
+    Form, IdentifierId, Interaction, MessageId, Monoid, Rollup, Strength, Timestamp, WorkspaceId,
 };
 use acquaint_query::{Attribution, Holders, ReadContext};
 use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::{InteractionRow, RollupRow};
-use acquaint_storage::{KeyRange, Order, Read, RollupId, View};
+use acquaint_storage::{Error as StorageError, KeyRange, Order, Read, RollupId, View};
 
 use super::Refusal;
 use super::passing::{READ_COPIES_MAX, undetermined};
+use super::plan::LOGIN;
 use crate::Ingest;
 use crate::admission::Permit;
 use crate::normalize::Normalizer;
+use crate::normalize::consents::Consents;
 
 /// The interactions of one anchor and millisecond among which a refusal is searched.
 const SAME_TIME_MAX: usize = 1_024;
 
-/// The customers of an address who get its stored refusals.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reach {
-    /// The one whose profile has them already.
-    Owner,
-    /// All who have or claim the address.
-    Holders,
-}
-
-/// An address in a message that is stored under another identifier.
+/// An address in a message, and the anchor of this message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct AddressLink {
     address: IdentifierId,
@@ -47,9 +40,18 @@ pub(crate) struct AddressLink {
 
 impl AddressLink {
     /// Adds the links of a message. Most messages have none.
-    pub(crate) fn add_all(workspace: &Workspace, message: &IngestMessage, links: &mut Vec<Self>) {
+    pub(crate) fn add_all(
+        workspace: &Workspace,
+        message: &IngestMessage,
+        consents: &Consents,
+        links: &mut Vec<Self>,
+    ) {
         let identifiers = message.interaction.identifiers.iter().zip(&message.identifiers);
-        for (identifier, hashed) in identifiers.skip(1) {
+        // Guests have no login. Their names tell them apart at the address that is their anchor.
+        let may_be_sharer = identifiers.len() > 1
+            && message.interaction.identifiers.anchor().namespace.as_str() != LOGIN
+            && (message.contribution.first_name.is_some() || consents.has_grant);
+        for (identifier, hashed) in identifiers.skip(usize::from(!may_be_sharer)) {
             let spec = workspace.namespaces.iter().nth(hashed.rank.0.into());
             // Nearly every message has a device or a browser, which is no address.
             if spec.is_none_or(|spec| (spec.strength, spec.form) == (Strength::Weak, Form::Uuid)) {
@@ -65,142 +67,174 @@ impl AddressLink {
     }
 }
 
-/// The copies that the customers of an address lack of the refusals that are stored under it.
+/// An opt-out of one purpose that is stored under an address, and speaks for this address.
+struct StoredOptOut {
+    purpose: String,
+    time: Timestamp,
+    is_proved: bool,
+    row: InteractionRow,
+    refusal: Refusal,
+}
+
+impl StoredOptOut {
+    /// Those under an address that are wanted.
+    fn all(
+        view: &View<'_>,
+        workspace: &Workspace,
+        address: IdentifierId,
+        mut is_wanted: impl FnMut(&str, Timestamp, bool) -> Result<bool, StorageError>,
+    ) -> Result<Vec<Self>, StorageError> {
+        let (rollup, mut all) = (consents_under(view, workspace.id, address)?, Vec::new());
+        for (purpose, entry, is_proved) in BTreeSet::from_iter(rollup.opt_outs()) {
+            if is_wanted(purpose, entry.time, is_proved)?
+                && let Some(row) = interaction_of(view, workspace.id, address, entry)?
+                && let Some(refusal) = Refusal::of(workspace, 0, &row.interaction)
+                && refusal.is_by_address()
+            {
+                let (purpose, time) = (purpose.clone(), entry.time);
+                all.push(Self { purpose, time, is_proved, row, refusal });
+            }
+        }
+        Ok(all)
+    }
+}
+
+/// The copies that the customers of an address lack of the opt-outs that are stored under it.
 pub fn stored_copies(
     context: &ReadContext<'_>,
     address: IdentifierId,
-    reach: Reach,
 ) -> Result<Vec<Interaction>, Error> {
-    let (workspace, mut copies) = (context.workspace, Vec::new());
-    for (purpose, entry) in refusals(trusted_consents(&context.view, workspace.id, address)?) {
-        let Some(row) = interaction_of(context, address, &entry)? else { continue };
-        let Some(refusal) = Refusal::of(workspace, 0, &row.interaction) else { continue };
-        let Some((vertex, _)) = refusal.addresses(context)?.into_iter().next() else { continue };
-        let Holders { owner, mut others, .. } = match context.holders(vertex) {
-            // As at the arrival, the address of a crowd speaks for nobody.
-            Err(Error::Shared { .. }) => continue,
-            holders => holders?,
-        };
-        // A copy was made for one customer, and says nothing about the other holders.
-        let is_own = reach == Reach::Owner || row.interaction.message_id.is(MessageId::COPY);
-        let having = Attribution::default().of(context, address, row.strand, entry.time.day())?;
-        let owner = owner.filter(|(id, _)| !is_own || having == Some(*id)).map(|(_, one)| one);
-        others.retain(|_| !is_own);
-        let given = &row.interaction.identifiers;
-        for place in owner.iter().chain(&others).flat_map(|customer| &customer.lasting) {
-            let is_given = given.iter().any(|one| one == place.anchor());
-            if !is_given && !has_refusal(context, place, &purpose, entry.time)? {
-                copies.push(refusal.copy(&purpose, place));
+    let (view, workspace) = (&context.view, context.workspace);
+    let opt_outs = StoredOptOut::all(view, workspace, address, |_, _, _| Ok(true))?;
+    let Some(first) = opt_outs.first() else { return Ok(Vec::new()) };
+    let Some((vertex, _)) = first.refusal.addresses(context)?.into_iter().next() else {
+        return Ok(Vec::new());
+    };
+    let Holders { owner, others, .. } = match context.holders(vertex) {
+        // As at the arrival, the address of a crowd speaks for nobody.
+        Err(Error::Shared { .. }) => return Ok(Vec::new()),
+        holders => holders?,
+    };
+    let mut copies = Vec::new();
+    for StoredOptOut { purpose, time, is_proved, row, refusal } in &opt_outs {
+        let id = &row.interaction.message_id;
+        let mut customers = Vec::from_iter(owner.iter().map(|(_, owner)| owner));
+        if !id.is(MessageId::COPY) || id.is(MessageId::ADDRESS_COPY) {
+            customers.extend(&others);
+        } else {
+            // This copy was made for one customer, and says nothing about the others.
+            let having = Attribution::default().of(context, address, row.strand, time.day())?;
+            customers.retain(|_| having == owner.as_ref().map(|(id, _)| *id));
+        }
+        for place in customers.into_iter().flat_map(|customer| &customer.lasting) {
+            // The owner has the message itself, which follows each of its identifiers.
+            if owner.is_some() && row.interaction.identifiers.contains(place.anchor()) {
+                continue;
+            }
+            let own = consents_under(view, workspace.id, place.anchor().id(&workspace.secret))?;
+            if !has_opt_out(&own, purpose, *time, *is_proved) {
+                copies.push(refusal.copy(purpose, place));
             }
         }
     }
     Ok(copies)
 }
 
-/// The decisions of servers and proved logins under an anchor, by purpose.
-type Consents = Vec<(String, Entry<Consent>)>;
-
-fn trusted_consents(
+/// The rollup of an anchor without its large parts.
+fn consents_under(
     view: &View<'_>,
     workspace: WorkspaceId,
     anchor: IdentifierId,
-) -> Result<Consents, acquaint_storage::Error> {
+) -> Result<Rollup, StorageError> {
     let id = RollupId { workspace, anchor, day: None };
     let reader = PartReader::new(Parts::default());
     // The main row has all consents.
-    let Some(main) = view.get_bytes(&id.key(), |row| RollupRow::decode_parts(row, &reader))? else {
-        return Ok(Vec::new());
-    };
-    let entries = main.rollup.consents.entries.into_iter();
-    let trusted = entries.filter(|(key, _)| !key.public);
-    Ok(trusted.map(|(StatementKey { subject, .. }, entry)| (subject, entry)).collect())
+    let main = view.get_bytes(&id.key(), |row| RollupRow::decode_parts(row, &reader))?;
+    Ok(main.map_or_else(Rollup::empty, |main| main.rollup))
 }
 
-fn refusals(mut consents: Consents) -> Consents {
-    consents.retain(|(_, entry)| entry.value == Consent::Refused);
-    consents
+/// Whether a rollup has a copy of an opt-out, or a later opt-out that is at least as hard to lift.
+fn has_opt_out(rollup: &Rollup, purpose: &str, time: Timestamp, is_proved: bool) -> bool {
+    let mut same = rollup.opt_outs().filter(|(own, ..)| *own == purpose);
+    same.any(|(_, entry, has_proof)| match has_proof {
+        true => entry.time >= time,
+        false => entry.time == time && !is_proved,
+    })
 }
 
-/// Whether an identifier has a refusal of this time or a later one.
-fn has_refusal(
-    context: &ReadContext<'_>,
-    place: &Identifiers,
-    purpose: &str,
-    time: Timestamp,
-) -> Result<bool, Error> {
-    let anchor = place.anchor().id(&context.workspace.secret);
-    let known = refusals(trusted_consents(&context.view, context.workspace.id, anchor)?);
-    Ok(known.iter().any(|(own, entry)| own == purpose && entry.time >= time))
+/// Whether a rollup has a proved grant that lifts an opt-out of this time.
+fn has_lifted(rollup: &Rollup, purpose: &str, time: Timestamp) -> bool {
+    let key = StatementKey { subject: purpose.to_owned(), public: false };
+    let held = rollup.consents.entries.get(&key);
+    held.is_some_and(|held| held.time > time && !matches!(held.value, Consent::Doubtful(_)))
 }
 
 /// The interaction that an entry of a rollup comes from.
 fn interaction_of(
-    context: &ReadContext<'_>,
+    view: &View<'_>,
+    workspace: WorkspaceId,
     anchor: IdentifierId,
     entry: &Entry<Consent>,
-) -> Result<Option<InteractionRow>, Error> {
+) -> Result<Option<InteractionRow>, StorageError> {
     let (from, to) = (Some(entry.time), Some(Timestamp(entry.time.0 + 1)));
-    let range = KeyRange::interactions_between(context.workspace.id, &anchor, from, to);
-    let rows = context.view.scan::<InteractionRow>(&range, Order::Ascending, SAME_TIME_MAX)?;
+    let range = KeyRange::interactions_between(workspace, &anchor, from, to);
+    let rows = view.scan::<InteractionRow>(&range, Order::Ascending, SAME_TIME_MAX)?;
     let mut rows = rows.into_iter().map(|(_, row)| row);
     Ok(rows.find(|row| row.interaction.message_id == entry.message_id))
 }
 
-/// The addresses with a refusal that is later than the decision under the anchor of their link.
+/// The addresses with an opt-out that the anchor of their link may lack.
 fn refused_addresses(
     view: &View<'_>,
-    workspace: WorkspaceId,
+    workspace: &Workspace,
     links: &[AddressLink],
-) -> Result<BTreeSet<IdentifierId>, acquaint_storage::Error> {
-    let key = |link: &AddressLink| RollupId { workspace, anchor: link.address, day: None }.key();
+) -> Result<BTreeSet<IdentifierId>, StorageError> {
+    let rollup = |anchor| RollupId { workspace: workspace.id, anchor, day: None }.key();
     // Few addresses are anchors at all.
-    let are_anchors = view.multi_contains(&Vec::from_iter(links.iter().map(key)))?;
+    let keys = Vec::from_iter(links.iter().map(|link| rollup(link.address)));
+    let are_anchors = view.multi_contains(&keys)?;
     let mut refused = BTreeSet::new();
     for (link, _) in links.iter().zip(are_anchors).filter(|(_, is_anchor)| *is_anchor) {
-        let mut lacking = refusals(trusted_consents(view, workspace, link.address)?);
-        if !lacking.is_empty() {
-            let own = trusted_consents(view, workspace, link.anchor)?;
-            lacking.retain(|(purpose, refusal)| {
-                let is_later = |entry: &Entry<Consent>| {
-                    entry.time >= refusal.time && !matches!(entry.value, Consent::Doubtful(_))
-                };
-                !own.iter().any(|(own, entry)| own == purpose && is_later(entry))
-            });
+        let is_lacking = |purpose: &str, time, is_proved| {
+            // Only the graph knows where the customers of a guest's address keep their copies.
+            if link.anchor == link.address {
+                return Ok(true);
+            }
+            let own = consents_under(view, workspace.id, link.anchor)?;
+            Ok(!has_opt_out(&own, purpose, time, is_proved) && !has_lifted(&own, purpose, time))
+        };
+        if !StoredOptOut::all(view, workspace, link.address, is_lacking)?.is_empty() {
+            refused.insert(link.address);
         }
-        refused.extend((!lacking.is_empty()).then_some(link.address));
     }
     Ok(refused)
 }
 
 impl Ingest {
-    /// The linked addresses whose owners may lack a copy of a refusal.
-    pub(crate) async fn refused_addresses(
-        &self,
-        workspace: WorkspaceId,
-        mut links: Vec<AddressLink>,
-    ) -> Result<BTreeSet<IdentifierId>, Error> {
-        links.sort_unstable();
-        links.dedup();
-        self.local.read_rows(move |view| refused_addresses(view, workspace, &links)).await
-    }
-
-    /// Gives the owners of these addresses copies of their refusals. Returns the report of the last
-    /// ones, if any was missing.
+    /// Gives the customers of the addresses in a stored request the opt-outs of these addresses.
     pub(crate) async fn keep_refusals(
         &self,
         caller: &Caller,
         normalizer: &Normalizer<'_>,
-        mut addresses: BTreeSet<IdentifierId>,
+        mut links: Vec<AddressLink>,
         permit: &mut Permit<'_>,
-    ) -> Result<Vec<Report>, Error> {
-        let mut reports = Vec::new();
+        report: &mut Report,
+    ) -> Result<(), Error> {
+        links.sort_unstable();
+        links.dedup();
+        let workspace = self.local.workspace(caller.workspace)?;
+        let read = self.local.read_rows(move |view| refused_addresses(view, &workspace, &links));
+        let mut addresses = read.await.map_err(undetermined)?;
+        if !addresses.is_empty() && !report.position.identified {
+            self.local.catch_up().await.map_err(undetermined)?;
+        }
         while !addresses.is_empty() {
             let read = self.query.read_for_write(caller, |context| {
                 let mut copies = Vec::new();
                 while copies.len() < READ_COPIES_MAX
                     && let Some(address) = addresses.pop_first()
                 {
-                    copies.extend(stored_copies(context, address, Reach::Owner)?);
+                    copies.extend(stored_copies(context, address)?);
                 }
                 Ok((copies, addresses))
             });
@@ -208,9 +242,9 @@ impl Ingest {
             (copies, addresses) = read.await.map_err(undetermined)?;
             if !copies.is_empty() {
                 let stored = self.store_statements(caller, normalizer, copies, permit).await;
-                reports.push(stored.map_err(undetermined)?);
+                report.position.groups.extend(stored.map_err(undetermined)?.position.groups);
             }
         }
-        Ok(reports)
+        Ok(())
     }
 }

@@ -24,7 +24,7 @@ use acquaint_api::tracking::{Message, Note, RejectReason, Report, Verdict, Verdi
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
-use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, Trust};
+use acquaint_profile::{Browser, FactEvent, Flags, Identifier, Identifiers, Interaction, Trust};
 use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext};
 use acquaint_replica::rollups;
 use futures::future::BoxFuture;
@@ -40,8 +40,12 @@ use plan::{LOGIN, NoEffect, Plan};
 use repetition::Call;
 
 pub(crate) use kept_refusals::AddressLink;
-pub use kept_refusals::{Reach, stored_copies};
+pub use kept_refusals::stored_copies;
 pub(crate) use refusals::Refusal;
+
+/// The detail of a statement under a key that only claims its customer.
+const CLAIMED: &str =
+    "only a page connects the key with its customer: the statement holds for this key alone";
 
 /// The receivers of a statement.
 struct Receivers {
@@ -55,19 +59,33 @@ struct Receivers {
     customers: Option<usize>,
     /// The limit that has left some out, in words.
     omission: Option<String>,
+    /// The address of a refusal that holds for all its customers.
+    address: Option<Identifiers>,
+    /// The browser of an unproved decision that is stored under another identifier.
+    browser: Option<Browser>,
 }
 
 impl Receivers {
     fn one(first: Addressee, is_new: bool) -> Self {
-        Self { first, is_new, others: Vec::new(), customers: None, omission: None }
+        let others = Vec::new();
+        Self {
+            first,
+            is_new,
+            others,
+            customers: None,
+            omission: None,
+            address: None,
+            browser: None,
+        }
     }
 
     /// The receivers of a refusal by an address.
     fn all(address: Addressee, Holders { owner, others, omission }: Holders) -> Self {
         let is_plain = owner.is_some() && others.is_empty();
         let customers = (!is_plain).then_some(others.len() + usize::from(owner.is_some()));
+        let identifiers = Some(address.identifiers.clone());
         let first = owner.map_or(address, |(_, owner)| owner);
-        Self { first, is_new: false, others, customers, omission }
+        Self { others, customers, omission, address: identifiers, ..Self::one(first, false) }
     }
 }
 
@@ -134,7 +152,7 @@ impl Ingest {
             let earlier = own_call.earlier(context, &own_draft, &receivers.first.identifiers)?;
             Ok((receivers, earlier))
         };
-        let (Receivers { first, is_new, others, customers, omission }, earlier) =
+        let (Receivers { first, is_new, others, customers, omission, address, browser }, earlier) =
             self.query.read_for_write(caller, read).await?;
         let created = earlier.map_or(is_new && !caller.is_public(), |earlier| earlier.created);
         draft.message_id = call.id(created);
@@ -144,10 +162,20 @@ impl Ingest {
         let matter_id =
             self.name_matter(caller, &workspace, &key, &mut draft, earlier.is_some()).await?;
         self.name_conversation(caller, &workspace, &key, &mut draft).await?;
-        let mut plan = Plan { is_retry, ..Plan::default() };
+        if let Some(browser) = browser {
+            draft.set_stated_browser(browser);
+        }
+        let mut plan = Plan { is_retry, trusts_pages: workspace.trusts_pages, ..Plan::default() };
         for addressee in [&first].into_iter().chain(&others) {
             plan.add(&draft, addressee)?;
         }
+        if let Some(address) = &address {
+            plan.add_address(address);
+        }
+        // A public key must not learn who is a customer.
+        let is_told = !caller.is_public();
+        let customers = customers.filter(|_| is_told);
+        let limit = omission.or(first.is_claimed.then(|| CLAIMED.to_owned())).filter(|_| is_told);
         let replaced = self.visible_preferences(caller, &key, &plan.replaced).await;
         let report =
             self.store_statements(caller, &normalizer, plan.interactions, &mut permit).await?;
@@ -167,7 +195,7 @@ impl Ingest {
             message_id: draft.message_id.to_string(),
             position: report.position,
             effective: no_effect.is_none(),
-            detail: no_effect.map(|reason| reason.to_string()).or(omission).or(renamed),
+            detail: no_effect.map(|reason| reason.to_string()).or(limit).or(renamed),
             notes: no_effect.and_then(NoEffect::note).into_iter().collect(),
             created,
             customers: customers.map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
@@ -302,12 +330,31 @@ fn receivers(
         }
         // Others can share the address, and such a token changes nobody else.
         found if context.disclosure().is_confined() => Ok(Receivers::one(found?, false)),
-        found @ (Ok(_) | Err(Error::Shared { .. })) if draft.is_refusal() && !is_public => {
+        found @ (Ok(_) | Err(Error::Shared { .. })) if draft.is_refusal() => {
             match context.address(key)? {
                 Some(address) => Ok(Receivers::all(itself(), context.holders(address)?)),
-                None => Ok(Receivers::one(found?, false)),
+                None => receiver(context, key, draft, found?),
             }
         }
-        found => Ok(Receivers::one(found?, false)),
+        found => receiver(context, key, draft, found?),
     }
+}
+
+/// The receiver of a statement about a key that leads to one customer.
+fn receiver(
+    context: &ReadContext<'_>,
+    key: &ProfileKey,
+    draft: &Interaction,
+    customer: Addressee,
+) -> Result<Receivers, Error> {
+    let browser = match context.claimed_key(key, &customer)? {
+        // Only an opt-out follows a claim.
+        Some(own) if !draft.is_refusal() => return Ok(Receivers::one(own, false)),
+        Some(own) => Browser::of(own.identifiers.anchor()),
+        None => {
+            let is_decision = draft.fact_event() == Some(FactEvent::ConsentUpdated);
+            draft.browser().filter(|_| is_decision && draft.trust == Trust::Public)
+        }
+    };
+    Ok(Receivers { browser, ..Receivers::one(customer, false) })
 }

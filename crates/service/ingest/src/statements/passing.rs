@@ -24,8 +24,6 @@ struct Found {
     indexes: Vec<usize>,
     /// The messages whose address has too many customers, with the limit in words.
     omissions: Vec<(usize, String)>,
-    /// The messages of a public key without effect.
-    kept_apart: Vec<usize>,
     /// The refusals for the next read.
     rest: Vec<Refusal>,
 }
@@ -36,10 +34,6 @@ impl Found {
         for _ in 0..READ_MESSAGES_MAX {
             let has_room = found.copies.len() < READ_COPIES_MAX;
             let Some(mut refusal) = found.rest.pop_if(|_| has_room) else { break };
-            if refusal.is_kept_apart(context)? {
-                found.kept_apart.push(refusal.index);
-                continue;
-            }
             let copies = refusal.copies(context)?;
             found.omissions.extend(copies.omission.map(|limit| (refusal.index, limit)));
             found.copies.extend(copies.interactions);
@@ -59,11 +53,9 @@ impl Ingest {
         permit: &mut Permit<'_>,
         report: &mut Report,
     ) -> Result<(), Error> {
-        refusals.retain_mut(|refusal| {
-            let verdict = &report.verdicts[refusal.index];
-            refusal.set_duplicate(verdict.verdict == VerdictKind::Duplicate);
-            !(caller.is_public() && verdict.notes.contains(&Note::KeptApart))
-        });
+        for refusal in &mut refusals {
+            refusal.set_duplicate(report.verdicts[refusal.index].verdict == VerdictKind::Duplicate);
+        }
         if !report.position.identified && refusals.iter().any(Refusal::is_by_address) {
             // The same request can have given the address to its customer.
             self.local.catch_up().await.map_err(undetermined)?;
@@ -72,12 +64,8 @@ impl Ingest {
         }
         while !refusals.is_empty() {
             let read = self.query.read_for_write(caller, |context| Found::read(context, refusals));
-            let Found { copies, indexes, omissions, kept_apart, rest } =
-                read.await.map_err(undetermined)?;
+            let Found { copies, indexes, omissions, rest } = read.await.map_err(undetermined)?;
             refusals = rest;
-            for index in kept_apart {
-                report.verdicts[index].notes.push(Note::KeptApart);
-            }
             for (index, limit) in omissions {
                 note_omission(&mut report.verdicts[index], limit);
             }

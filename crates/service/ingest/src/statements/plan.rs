@@ -4,10 +4,10 @@ use acquaint_api::profiles::PreferenceBody;
 use acquaint_api::tracking::Note;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{
-    CONSENTS_MAX, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
+    CONSENTS_MAX, Consent, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
     facts_not_taken,
 };
-use acquaint_profile::{Interaction, MessageId, Monoid, Profile, Timestamp, Value};
+use acquaint_profile::{Identifiers, Interaction, MessageId, Monoid, Profile, Timestamp, Value};
 use acquaint_query::Addressee;
 use acquaint_replica::rollups::rollup_of;
 
@@ -19,6 +19,12 @@ pub(super) const LOGIN: &str = "user_id";
 pub(super) enum NoEffect {
     #[error("a public key cannot change what a server has stated")]
     KeptApart,
+    #[error(
+        "a public key grants only for a browser: name the browser, prove the login, or let a server grant"
+    )]
+    Unproved,
+    #[error("only a page connects the key with its customer, whose opt-out stays")]
+    Claimed,
     #[error("the statements of this source are revoked")]
     Revoked,
     #[error("the customer has stated a value, which an inferred one does not replace")]
@@ -36,9 +42,9 @@ pub(super) enum NoEffect {
 impl NoEffect {
     pub(super) fn note(self) -> Option<Note> {
         match self {
-            Self::KeptApart => Some(Note::KeptApart),
+            Self::KeptApart | Self::Unproved => Some(Note::KeptApart),
             Self::Revoked => Some(Note::Revoked),
-            Self::Stated | Self::Expired | Self::Full | Self::Superseded => None,
+            Self::Claimed | Self::Stated | Self::Expired | Self::Full | Self::Superseded => None,
         }
     }
 }
@@ -69,9 +75,19 @@ pub(super) struct Plan {
     pub(super) replaced: Vec<Replaced>,
     /// Whether the statement keeps the time of its first attempt, and so outranks no later one.
     pub(super) is_retry: bool,
+    /// Whether the workspace takes the word of its pages for who a visitor is.
+    pub(super) trusts_pages: bool,
 }
 
 impl Plan {
+    /// Keeps the refusal of the first customer under its address too, for later customers.
+    pub(super) fn add_address(&mut self, address: &Identifiers) {
+        if let Some(first) = self.interactions.first().filter(|one| one.identifiers != *address) {
+            let copy = Interaction { identifiers: address.clone(), ..first.clone() };
+            self.interactions.push(under_address(copy));
+        }
+    }
+
     /// Adds the interactions for one customer.
     pub(super) fn add(&mut self, draft: &Interaction, addressee: &Addressee) -> Result<(), Error> {
         let mut own = Interaction { identifiers: addressee.identifiers.clone(), ..draft.clone() };
@@ -95,23 +111,34 @@ impl Plan {
         addressee: &Addressee,
     ) -> Result<(), Error> {
         let before = &addressee.profile;
-        let rival = before.rival_of(&key.subject, own.is_refusal(), key.public);
-        let rival = rival.filter(|held| held.message_id != own.message_id);
+        let rival = |is_public| before.rival_of(&key.subject, own.is_refusal(), is_public);
+        let (trusted, public) = (rival(false), rival(true));
+        let is_public_grant = key.public && !own.is_refusal();
+        // A page's grant cannot replace a server's decision, so it need not follow it.
+        let rivals = trusted.filter(|_| !is_public_grant).into_iter().chain(public);
+        let mut rivals = rivals.filter(|held| held.message_id != own.message_id);
         if !self.is_retry {
-            own.time = after_all(own.time, rival);
-        } else if rival.is_some_and(|held| {
+            own.time = after_all(own.time, rivals);
+        } else if rivals.any(|held| {
             held.time >= own.time && held.value.is_granted(own.received) == own.is_refusal()
         }) {
             self.no_effect = Some(NoEffect::Superseded);
         }
         let mut after = before.clone();
         after.rollup.absorb(rollup_of(self.push(own.clone()))?);
-        let is_copied = own.is_refusal() && !key.public;
+        let is_copied = own.is_refusal();
         for place in addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers) {
             self.push(Interaction { identifiers: place.clone(), ..own.clone() });
         }
-        if key.public && before.rival_of(&key.subject, own.is_refusal(), false).is_some() {
+        let has_browser = own.browser().is_some();
+        let in_force = before.consent(&key.subject);
+        let is_refused = in_force.is_some_and(|held| held.entry.value == Consent::Refused);
+        if is_public_grant && !has_browser && !self.trusts_pages {
+            self.no_effect = Some(NoEffect::Unproved);
+        } else if is_public_grant && trusted.is_some() && !addressee.is_claimed {
             self.no_effect = Some(NoEffect::KeptApart);
+        } else if addressee.is_claimed && !has_browser && is_refused {
+            self.no_effect = Some(NoEffect::Claimed);
         } else if !after.rollup.consents.entries.contains_key(key) {
             self.no_effect = Some(NoEffect::Full);
         }
@@ -185,6 +212,12 @@ impl Plan {
         self.interactions.push(interaction);
         &self.interactions[index]
     }
+}
+
+/// A copy of a refusal as one that holds for all customers of the address that is its anchor.
+pub(super) fn under_address(copy: Interaction) -> Interaction {
+    let origin = copy.message_id.as_str().as_bytes();
+    Interaction { message_id: MessageId::derived_as(MessageId::ADDRESS_COPY, origin), ..copy }
 }
 
 pub(super) fn new_id(prefix: &'static str) -> MessageId {

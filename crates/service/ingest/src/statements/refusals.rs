@@ -9,7 +9,7 @@
 //!   arrives meanwhile gets a copy that ranks after it.
 //! - An undated line of an import has the id of every equal line before it. Its refusal is stated
 //!   again if the customer has granted the consent since.
-//! - The refusal of a public key reaches no other customer, and gets a note if it has no effect.
+//! - A copy of an unproved refusal names its browser, so that a grant from there lifts it too.
 
 use std::collections::BTreeMap;
 
@@ -18,13 +18,13 @@ use acquaint_api::ProfileKey;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Consent, Entry};
 use acquaint_profile::{
-    Flags, Identifiers, Interaction, Kind, MARKETING, MessageId, Trust, Value, purpose_key,
-    same_purpose,
+    Browser, Flags, Identifier, Identifiers, Interaction, Kind, MARKETING, MessageId, Trust, Value,
+    purpose_key, same_purpose,
 };
 use acquaint_query::{Addressee, Holders, ReadContext};
 use acquaint_replica::rollups::rollup_in;
 
-use super::plan::{LOGIN, after_all, new_id};
+use super::plan::{LOGIN, after_all, new_id, under_address};
 use super::repetition::stored_time;
 use crate::named_contacts::without_name;
 use crate::normalize::consents::is_banner;
@@ -47,7 +47,7 @@ pub(crate) struct Refusal {
     /// The event `Consent Updated` with the origin of the message, and without properties.
     draft: Interaction,
     purposes: Vec<String>,
-    /// Whether a server speaks for an address or a device, and not for a login or a past visit.
+    /// Whether it speaks for an address or a device, and not for a login or a past visit.
     is_by_address: bool,
     /// Whether the message is an undated line, so that a duplicate can be a new refusal.
     is_renewable: bool,
@@ -72,9 +72,8 @@ impl Refusal {
         let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
             && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
         let is_server = message.trust == Trust::Server;
-        let is_by_address = is_server
-            && message.identifiers.anchor().namespace.as_str() != LOGIN
-            && (is_refusal && !is_past_visit || is_contact);
+        let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
+            && (is_refusal && !is_past_visit || is_server && is_contact);
         let is_line = is_server && message.message_id.is(MessageId::LINE);
         let is_renewable = is_line && message.time == message.received;
         // Other messages repeat the state of a banner, on every page.
@@ -92,6 +91,14 @@ impl Refusal {
             ..message.clone()
         };
         draft.set_import_run(message.import_run());
+        // The browser in a server's message about an address or a login does not weaken it.
+        let browser = match message.trust {
+            Trust::Public => message.browser(),
+            _ => message.stated_browser().or_else(|| Browser::of(message.identifiers.anchor())),
+        };
+        if let Some(browser) = browser {
+            draft.set_stated_browser(browser);
+        }
         Some(Self { index, draft, purposes, is_by_address, is_renewable, is_duplicate: false })
     }
 
@@ -104,22 +111,6 @@ impl Refusal {
     /// Whether the message speaks for an address or a device.
     pub(super) fn is_by_address(&self) -> bool {
         self.is_by_address
-    }
-
-    /// Whether the refusal of a public key meets a server's decision under any anchor, or is by a
-    /// shared address.
-    pub(super) fn is_kept_apart(&self, context: &ReadContext<'_>) -> Result<bool, Error> {
-        if self.draft.trust != Trust::Public {
-            return Ok(false);
-        }
-        match context.addressee(&self.key()) {
-            Ok(Addressee { profile, .. }) => {
-                Ok(self.purposes.iter().any(|one| profile.rival_of(one, true, false).is_some()))
-            }
-            Err(Error::Shared { .. }) => Ok(context.address(&self.key())?.is_some()),
-            Err(Error::Refused { .. }) => Ok(false),
-            Err(error) => Err(error),
-        }
     }
 
     /// The interactions that put the refusals of a message in force, and keep them there.
@@ -142,6 +133,7 @@ impl Refusal {
                 Err(error) => return Err(error),
             }
         }
+        copies.interactions.extend(self.copies_under_numbers(context)?);
         for (address, purposes) in addresses {
             let holders = match context.holders(address) {
                 Err(Error::Shared { message, .. }) => {
@@ -167,18 +159,37 @@ impl Refusal {
             return Ok(Vec::new());
         };
         let mut addresses = vec![(anchor, self.purposes.clone())];
-        // A contact with a mailbox and a number refuses texts to that number, whoever shares it.
+        for (phone, purposes) in self.further_numbers() {
+            addresses.extend(context.place_in_graph(phone).map(|(_, vertex)| (vertex, purposes)));
+        }
+        Ok(addresses)
+    }
+
+    /// A contact with a mailbox and a number refuses texts to that number, whoever shares it.
+    fn further_numbers(&self) -> impl Iterator<Item = (&Identifier, Vec<String>)> {
         let mut of_phone = self.purposes.clone();
         of_phone.retain(|one| PHONE_PURPOSES.iter().any(|part| purpose_key(one).contains(part)));
         if self.purposes.iter().any(|one| same_purpose(one, MARKETING)) {
             of_phone.extend(PHONE_PURPOSES.map(|medium| format!("{medium}_{MARKETING}")));
         }
-        let further = self.draft.identifiers.iter().skip(1).filter(|_| !of_phone.is_empty());
-        for phone in further.filter(|one| one.namespace.as_str() == "phone") {
-            let place = context.place_in_graph(phone);
-            addresses.extend(place.map(|(_, vertex)| (vertex, of_phone.clone())));
+        let is_wanted = self.is_by_address && !of_phone.is_empty();
+        let further = self.draft.identifiers.iter().skip(1);
+        let numbers = further.filter(move |one| is_wanted && one.namespace.as_str() == "phone");
+        numbers.map(move |phone| (phone, of_phone.clone()))
+    }
+
+    /// The copies under which later customers of these numbers find their refusals.
+    fn copies_under_numbers(&self, context: &ReadContext<'_>) -> Result<Vec<Interaction>, Error> {
+        let mut copies = Vec::new();
+        // A repeated line has another time, but is no new refusal for the number.
+        for (phone, purposes) in self.further_numbers().filter(|_| !self.is_renewable) {
+            let number = Identifiers::new(&context.workspace.namespaces, vec![phone.clone()]);
+            let number = number.map_err(|error| {
+                Error::Inconsistent(format!("cannot use a stored identifier: {error}"))
+            })?;
+            copies.extend(purposes.iter().map(|one| under_address(self.copy(one, &number))));
         }
-        Ok(addresses)
+        Ok(copies)
     }
 
     /// The owner of the address. It can be another of the people whom a list names at the address,
@@ -195,7 +206,7 @@ impl Refusal {
         owner
     }
 
-    /// The customer of a login or a device. A server's refusal on a device is kept under the login
+    /// The customer of a login or a device. A refusal on a device is kept under the login
     /// of the customer whose profile shows it. Others need only a copy that ranks after a grant.
     fn for_user(&self, mut user: Addressee) -> Addressee {
         let mut shown = user.profile.rollup.consents.entries.values();
@@ -207,8 +218,9 @@ impl Refusal {
 
     fn copy_to(&self, customer: &Addressee, purposes: &[String], copies: &mut Vec<Interaction>) {
         for purpose in purposes {
-            let public = self.draft.trust == Trust::Public;
-            let held = customer.profile.rival_of(purpose, true, public);
+            let rival = |is_public| customer.profile.rival_of(purpose, true, is_public);
+            let is_public = self.draft.trust == Trust::Public;
+            let held = rival(false).or_else(|| rival(true).filter(|_| is_public));
             if let Some(mut later) = self.after_grant(purpose, held) {
                 let places = customer.lasting.iter().filter(|one| **one != customer.identifiers);
                 later.identifiers = customer.identifiers.clone();
@@ -247,7 +259,8 @@ impl Refusal {
     /// The refusal of one purpose under another identifier.
     pub(super) fn copy(&self, purpose: &str, place: &Identifiers) -> Interaction {
         let Interaction { time, source, channel, .. } = &self.draft;
-        let origin = format!("{}\n{source}\n{}\n{purpose}", time.0, channel.as_str());
+        let mut origin = format!("{}\n{source}\n{}\n{purpose}", time.0, channel.as_str());
+        origin.extend(self.draft.context.get(Browser::MEMBER).and_then(Value::as_str));
         let properties = [
             ("purpose".to_owned(), Value::String(purpose.to_owned())),
             ("granted".to_owned(), Value::Bool(false)),

@@ -43,8 +43,12 @@ fn statement(
     identifiers: Identifiers,
 ) -> Interaction {
     let origin = format!("{run}\n{}\n{}\n{purpose}", message.message_id, message.time);
+    // Under its anchor, it takes the place of the message, which holds for all customers there.
+    let is_for_all =
+        identifiers.anchor() == message.identifiers.anchor() && !message.is_opt_out_copy();
+    let prefix = if is_for_all { MessageId::ADDRESS_COPY } else { MessageId::COPY };
     let mut statement = Interaction {
-        message_id: MessageId::derived_as(MessageId::COPY, origin.as_bytes()),
+        message_id: MessageId::derived_as(prefix, origin.as_bytes()),
         kind: Kind::Track,
         event: Some("Consent Updated".to_owned()),
         channel: message.channel.clone(),

@@ -12,7 +12,7 @@ use acquaint_identity::{
     EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, Refusal, RevokedMessage, RowKey,
     RowValue, Source, Statement, Undo,
 };
-use acquaint_ingest::{Reach, stored_copies, stored_source};
+use acquaint_ingest::{stored_copies, stored_source};
 use acquaint_profile::{Identifier, IdentifierId, Interaction, Timestamp};
 use acquaint_query::ReadContext;
 use acquaint_storage::Graph;
@@ -329,7 +329,7 @@ impl Node {
     }
 }
 
-/// The copies that the owners of these addresses lack, of the refusals under each spelling.
+/// The copies that the customers of these addresses lack, of the refusals under each spelling.
 fn copies_of(context: &ReadContext<'_>, keys: &[ProfileKey]) -> Result<Vec<Interaction>, Error> {
     let mut copies = Vec::new();
     for key in keys {
@@ -339,7 +339,7 @@ fn copies_of(context: &ReadContext<'_>, keys: &[ProfileKey]) -> Result<Vec<Inter
         };
         let members = view.members.iter().filter(|member| member.vertex == address);
         for spelling in members.flat_map(|member| &member.identifiers) {
-            copies.extend(stored_copies(context, IdentifierId(spelling.id.0), Reach::Owner)?);
+            copies.extend(stored_copies(context, IdentifierId(spelling.id.0))?);
         }
     }
     Ok(copies)

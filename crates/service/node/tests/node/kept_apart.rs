@@ -53,31 +53,32 @@ async fn orders(node: &Arc<Node>, user: &str) -> (u64, String, u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_public_key_changes_no_consent_of_a_server() {
+async fn a_public_key_changes_a_consent_of_a_server_only_by_an_opt_out() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;
     let kept = |verdict: Verdict| verdict.notes.contains(&Note::KeptApart);
     for (user, granted) in [("u1", true), ("u2", false)] {
         assert!(!kept(send(&node, BACKEND, consent("m1", user, 1, granted)).await));
         // The verdicts do not tell whether the value is that of the server.
-        assert!(kept(send(&node, SHOP, consent("m2", user, 2, granted)).await));
-        assert!(kept(send(&node, SHOP, consent("m3", user, 3, !granted)).await));
+        assert!(kept(send(&node, SHOP, consent("m2", user, 2, true)).await));
         let consents = profile(&node, user).await.consents.unwrap();
-        let [ConsentBody { granted: held, source, claimed: Some(claimed), .. }] = &consents[..]
-        else {
+        let [ConsentBody { granted: held, source, claimed, .. }] = &consents[..] else {
             panic!("{consents:?}");
         };
         assert_eq!((*held, source.as_str()), (granted, "backend"));
-        assert_eq!((claimed.granted, claimed.source.as_str()), (!granted, "web"));
+        let claimed = claimed.as_ref().map(|claim| (claim.granted, claim.source.as_str()));
+        assert_eq!(claimed, (!granted).then_some((true, "web")));
+        assert!(!kept(send(&node, SHOP, consent("m3", user, 3, false)).await));
+        assert!(!profile(&node, user).await.consents.unwrap()[0].granted);
 
         // The customer's own login has the word of a server.
-        assert!(!kept(send(&node, LOGIN, consent("m4", user, 4, !granted)).await));
+        assert!(!kept(send(&node, LOGIN, consent("m4", user, 4, true)).await));
         let consents = profile(&node, user).await.consents.unwrap();
-        assert_eq!((consents[0].granted, &consents[0].claimed), (!granted, &None));
+        assert!(consents[0].granted);
     }
     // A duplicate is not counted again.
-    send(&node, SHOP, consent("m3", "u1", 3, false)).await;
-    assert_eq!(counter_with(&node, "acquaint_facts_kept_apart_total", Some("web")), 4);
+    send(&node, SHOP, consent("m2", "u1", 2, true)).await;
+    assert_eq!(counter_with(&node, "acquaint_facts_kept_apart_total", Some("web")), 2);
     node.shutdown().await;
 }
 

@@ -4,12 +4,13 @@
 //! login, address      itself, so that the statement follows it in an un-merge
 //! phone, card, device the identifier of its present owner: it can change hands, also in retrospect
 //! profile id          the same, for the identifier that the id was made from
+//! a claimed key       itself, except for an opt-out
 //! ```
 
 mod claimants;
-mod claimed_grants;
 mod claims;
 mod confined;
+mod consents;
 mod holders;
 mod link;
 mod listing;
@@ -44,12 +45,15 @@ pub struct Addressee {
     pub lasting: Vec<Identifiers>,
     /// The traits, preferences and consents so far.
     pub profile: Profile,
+    /// Whether it is a key alone, which only claims its customer.
+    pub is_claimed: bool,
 }
 
 impl Addressee {
     /// An identifier that names no customer.
     pub fn alone(identifiers: Identifiers) -> Self {
-        Self { identifiers, lasting: Vec::new(), profile: acquaint_profile::fold([]) }
+        let profile = acquaint_profile::fold([]);
+        Self { identifiers, lasting: Vec::new(), profile, is_claimed: false }
     }
 }
 
@@ -81,6 +85,25 @@ impl ReadContext<'_> {
     pub fn addressee(&self, key: &ProfileKey) -> Result<Addressee, Error> {
         let (view, vertex) = (self.profile(key)?, self.vertex(key)?);
         self.addressee_at(&view, self.keeper_of(vertex)?)
+    }
+
+    /// A key by itself, if only a page connects it with its customer.
+    pub fn claimed_key(
+        &self,
+        key: &ProfileKey,
+        customer: &Addressee,
+    ) -> Result<Option<Addressee>, Error> {
+        let (mut view, vertex) = (self.profile(key)?, self.vertex(key)?);
+        let member = view.members.iter().find(|member| member.vertex == vertex);
+        if member.map_or(Ok(true), |member| self.speaks_for_customer(member, &view))? {
+            return Ok(None);
+        }
+        view.members.retain(|member| member.vertex == vertex);
+        view.strands.clear();
+        let mut own = self.addressee_at(&view, vertex)?;
+        // Its grant must be later than its opt-out, which is stored with the customer.
+        own.profile.rollup.consents = customer.profile.rollup.consents.clone();
+        Ok(Some(Addressee { is_claimed: true, lasting: Vec::new(), ..own }))
     }
 
     /// The vertex of a key that is an address, a number, a card or a vendor id.

@@ -2,13 +2,14 @@
 //!
 //! - An opt-out can be stored under an identifier that the part lacks, and must hold all the same.
 //! - A browser that only claims a customer learns nothing of them, not even an opt-out. It loses
-//!   its own grant for that purpose instead.
+//!   its earlier grant for that purpose instead.
+//! - It gets its own decisions, also those that it has sent with the customer's login.
 
 use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, ProfileView};
-use acquaint_profile::Rollup;
-use acquaint_profile::rollup::Consent;
+use acquaint_profile::rollup::{Consent, Consents};
+use acquaint_profile::{Monoid, Timestamp};
 
 use super::{Claimants, Reach};
 use crate::{ReadContext, certain, is_complete};
@@ -29,8 +30,12 @@ pub(crate) struct Narrowed {
     /// Whether the feed names its id.
     is_in_feed: bool,
     claims: Claimants,
-    /// The opt-outs of the whole profile, as the consents of a sum.
-    opt_outs: Rollup,
+    /// The consents of the whole profile.
+    consents: Consents,
+    /// The opt-outs among them that are in force.
+    opt_outs: Consents,
+    /// The decisions of a browser alone that are stored with the customer.
+    of_browser: Consents,
     shows_opt_outs: bool,
     /// Whether no grant counts, because an opt-out could be missing.
     voids_all_grants: bool,
@@ -78,27 +83,34 @@ impl ReadContext<'_> {
         let Some(whole) = whole else {
             return Ok((view, Linked { link, is_narrowed: false }));
         };
-        let mut opt_outs = acquaint_profile::fold([]).rollup;
-        // The grant of one person on a shared browser is none of the next.
-        let mut voids_all_grants = is_shared;
-        if !is_shared {
-            let folded = self.fold_consents(&whole)?;
-            voids_all_grants = is_own_only && !is_complete(&whole, &folded);
-            opt_outs.consents = folded.profile.rollup.consents.clone();
-            opt_outs.consents.entries.retain(|key, entry| {
-                let in_force = folded.profile.consent(&key.subject).map(|one| &one.entry.value);
-                entry.value == Consent::Refused && in_force == Some(&Consent::Refused)
-            });
-        }
-        let narrowed = Narrowed {
+        let mut narrowed = Narrowed {
             members: view.members.len(),
             is_own_only,
             is_in_feed: !is_own_only && view.canonical == whole.canonical,
             claims,
-            opt_outs,
+            consents: Consents::empty(),
+            opt_outs: Consents::empty(),
+            of_browser: Consents::empty(),
             shows_opt_outs: !is_own_only || self.persons(&view).next().is_some(),
-            voids_all_grants,
+            // The grant of one person on a shared browser is none of the next.
+            voids_all_grants: is_shared,
         };
+        if !is_shared {
+            let folded = self.fold_consents(&whole)?;
+            narrowed.voids_all_grants = is_own_only && !is_complete(&whole, &folded);
+            let profile = folded.profile;
+            narrowed.opt_outs = profile.rollup.consents.clone();
+            narrowed.opt_outs.entries.retain(|key, entry| {
+                let in_force = profile.consent(&key.subject).map(|one| &one.entry.value);
+                entry.value == Consent::Refused && in_force == Some(&Consent::Refused)
+            });
+            if let ([member], false) = (&view.members[..], narrowed.shows_opt_outs) {
+                for browser in member.identifiers.iter().map(|one| self.browser(member, one)) {
+                    narrowed.of_browser.absorb(profile.rollup.decisions.of_browser(browser));
+                }
+            }
+            narrowed.consents = profile.rollup.consents;
+        }
         self.narrowed.borrow_mut().insert(view.root, narrowed);
         Ok((view, Linked { link, is_narrowed: true }))
     }
@@ -133,20 +145,39 @@ impl ReadContext<'_> {
         claims
     }
 
-    /// Applies the opt-outs of the whole profile to the sum of a part.
-    pub(crate) fn keep_opt_outs(&self, view: &ProfileView, sum: &mut Rollup) {
+    /// Applies the opt-outs of the whole profile to the consents of a part, now or at an earlier
+    /// time.
+    pub(crate) fn narrow_consents(
+        &self,
+        view: &ProfileView,
+        own: &mut Consents,
+        at: Option<Timestamp>,
+    ) {
         let purposes = &self.workspace.consent_purposes;
+        let so_far = |consents: &Consents| {
+            let mut consents = consents.clone();
+            consents.entries.retain(|_, entry| at.is_none_or(|at| entry.time <= at));
+            consents
+        };
         self.if_narrowed(view, |part| {
-            let opt_outs = &part.opt_outs.consents;
-            sum.consents.entries.retain(|key, entry| {
-                let is_refused = || {
-                    opt_outs.entries.keys().any(|one| purposes.covers(&one.subject, &key.subject))
-                };
-                entry.value == Consent::Refused
-                    || !part.voids_all_grants && (part.shows_opt_outs || !is_refused())
+            // The whole profile has no grant that a claim has brought, and knows what is lifted.
+            if !part.is_own_only && at.is_none() {
+                own.clone_from(&part.consents);
+                return;
+            }
+            let opt_outs = so_far(&part.opt_outs);
+            own.absorb(so_far(&part.of_browser));
+            // Only a browser is bound by a grant that lifts nothing.
+            let is_claimed_address = part.is_own_only && part.shows_opt_outs;
+            own.entries.retain(|key, entry| {
+                let is_ended = opt_outs.entries.iter().any(|(refused, opt_out)| {
+                    purposes.covers(&refused.subject, &key.subject)
+                        && (is_claimed_address || opt_out.outranks(entry))
+                });
+                entry.value == Consent::Refused || !part.voids_all_grants && !is_ended
             });
             if part.shows_opt_outs {
-                sum.consents.entries.extend(opt_outs.entries.clone());
+                own.entries.extend(opt_outs.entries);
             }
         });
     }

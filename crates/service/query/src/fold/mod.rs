@@ -12,25 +12,26 @@
 //! - A large rollup has an overflow row, which takes one more get. The two count as one row.
 //! - All rows count against one limit on their number, and one on their size.
 
+pub(crate) mod anchor_consents;
 pub(crate) mod attribution;
 pub(crate) mod extent;
 pub(crate) mod kept;
 pub(crate) mod shelves;
 
 use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeSet;
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::Arc;
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::SignedTies;
-use acquaint_profile::rollup::{Consent, PartReader, Parts};
+use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 
+use self::anchor_consents::AnchorConsents;
 use self::extent::Part;
 use self::kept::KeptRows;
 use self::shelves::{Depth, Shelves};
@@ -95,8 +96,8 @@ pub struct Fold<'a> {
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
     pub has_texts: bool,
-    /// The purposes that a server has refused in one of the added rows.
-    pub(crate) refused: BTreeSet<String>,
+    /// The consents of the added rows, which count by their anchors.
+    pub(crate) consents: AnchorConsents,
     /// The parts of stored rollups that it needs.
     pub(crate) reader: PartReader,
     pub(crate) rows_left: usize,
@@ -117,7 +118,7 @@ impl<'a> Fold<'a> {
             workspace,
             rollup: Rollup::empty(),
             has_texts: false,
-            refused: BTreeSet::new(),
+            consents: AnchorConsents::default(),
             reader: PartReader::new(Parts::ALL),
             rows_left: rows_max,
             bytes_left: bytes_max,
@@ -177,7 +178,7 @@ impl<'a> Fold<'a> {
                 {
                     let id = self.total_of(*anchor);
                     let (row, row_bytes) = id.complete(self.view, main, &self.reader)?;
-                    self.add(row, row_bytes);
+                    self.add(*anchor, row, row_bytes);
                     found += 1;
                 }
             }
@@ -193,7 +194,7 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let range =
             KeyRange::rollups_of_days(self.workspace.id, &anchor, *days.start(), *days.end());
-        self.add_range(range, |sum, key, row| {
+        self.add_range(anchor, range, |sum, key, row| {
             let Key::Rollup { workspace, anchor, day, .. } = Key::decode(key)? else {
                 return Err(Error::Inconsistent("a range of rollups has another row".into()));
             };
@@ -212,7 +213,7 @@ impl<'a> Fold<'a> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range =
             KeyRange::interactions_between(self.workspace.id, &anchor, Some(from), Some(to));
-        self.add_range(range, |sum, _, row| {
+        self.add_range(anchor, range, |sum, _, row| {
             Ok((sum_of_one(codec::decode(row)?, sum.workspace)?, row.len()))
         })
     }
@@ -221,6 +222,7 @@ impl<'a> Fold<'a> {
     /// key and its row into a rollup with its stored size.
     fn add_range(
         &mut self,
+        anchor: IdentifierId,
         range: KeyRange,
         rollup: impl Fn(&Self, &[u8], &[u8]) -> Result<(RollupRow, usize), Error>,
     ) -> Result<(), Error> {
@@ -232,7 +234,7 @@ impl<'a> Fold<'a> {
             }
             match rollup(self, key, row) {
                 Ok((rollup, bytes)) => {
-                    self.add(rollup, bytes);
+                    self.add(anchor, rollup, bytes);
                     ControlFlow::Continue(())
                 }
                 Err(error) => {
@@ -268,20 +270,16 @@ impl<'a> Fold<'a> {
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(sum_of_one(codec::decode(&row)?, self.workspace)?, row.len());
+                    self.add(anchor, sum_of_one(codec::decode(&row)?, self.workspace)?, row.len());
                 }
             }
         }
         Ok(())
     }
 
-    /// Adds a rollup, with the size of the rows that it comes from.
-    pub fn add(&mut self, row: RollupRow, row_bytes: usize) {
-        for (key, entry) in &row.rollup.consents.entries {
-            if !key.public && entry.value == Consent::Refused {
-                self.refused.insert(key.subject.clone());
-            }
-        }
+    /// Adds a rollup under an anchor, with the size of the rows that it comes from.
+    fn add(&mut self, anchor: IdentifierId, row: RollupRow, row_bytes: usize) {
+        self.consents.add(anchor, &row.rollup);
         self.rollup.absorb(row.rollup);
         self.has_texts |= row.has_texts;
         self.rows_left = self.rows_left.saturating_sub(1);

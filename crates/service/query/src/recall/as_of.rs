@@ -5,7 +5,7 @@
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
-use acquaint_profile::rollup::Consent;
+use acquaint_identity::ProfileView;
 use acquaint_profile::{Monoid, Rollup, Timestamp, Trust};
 use acquaint_replica::rollups::rollup_in;
 use bytes::Bytes;
@@ -15,7 +15,7 @@ use super::traits::{RETENTION, has_expired};
 use super::window::{BUDGET, Window};
 use crate::fold::extent::Part;
 use crate::render::{self, ExperienceJson, ProfileJson};
-use crate::{ExperienceFields, LookupOptions, ReadContext, TimelineOptions};
+use crate::{AnchorConsents, ExperienceFields, LookupOptions, ReadContext, TimelineOptions};
 
 const SECTIONS: [Section; 3] = [Section::Traits, Section::Preferences, Section::Consents];
 
@@ -44,16 +44,8 @@ pub(super) fn json(
     let (mut folded, parts) = (context.fold(&view)?, context.extent(&view)?);
     let disclosed = context.disclosed_of(&view, &folded);
     let expires = disclosed.unlisted_expiry(&folded.profile);
-    let refusals =
-        Vec::from_iter(
-            folded.profile.rollup.consents.entries.clone().into_iter().filter(|(key, one)| {
-                !key.public && one.value == Consent::Refused && one.time <= at
-            }),
-        );
-    let is_whole = turn_back(context, &parts, &mut folded.profile.rollup, at)?;
-    // A refusal that is still in force was never lifted, also not by a claimed browser.
-    folded.profile.rollup.consents.entries.extend(refusals);
-    context.keep_opt_outs(&view, &mut folded.profile.rollup);
+    let is_whole = turn_back(context, &view, &parts, &mut folded.profile.rollup, at)?;
+    context.narrow_consents(&view, &mut folded.profile.rollup.consents, Some(at));
 
     let is_shown = |name: &&str| {
         Section::parse(name).is_some_and(|one| options.has(one) && disclosed.names(one).is_some())
@@ -84,6 +76,7 @@ pub(super) fn json(
 /// read. A trusted statement that still holds is right even if it is older than the window.
 fn turn_back(
     context: &ReadContext<'_>,
+    view: &ProfileView,
     parts: &[Part],
     rollup: &mut Rollup,
     at: Timestamp,
@@ -92,6 +85,7 @@ fn turn_back(
     rollup.traits.entries.retain(|key, entry| !key.public && entry.time <= at);
     rollup.preferences.entries.retain(|key, entry| !key.public && entry.time <= at);
     rollup.consents.entries.retain(|key, entry| !key.public && entry.time <= at);
+    let (still_in_force, mut consents) = (rollup.consents.clone(), AnchorConsents::default());
     let period = TimelineOptions { to: Some(Timestamp(at.0 + 1)), ..TimelineOptions::default() };
     let window = Window::read(context, parts, &period)?;
     for row in 0..window.len() {
@@ -102,10 +96,14 @@ fn turn_back(
             continue;
         }
         let stated = rollup_in(context.workspace, &interaction)?;
+        if !stated.consents.entries.is_empty() {
+            consents.add(interaction.identifiers.anchor().id(&context.workspace.secret), &stated);
+        }
         rollup.traits.absorb(stated.traits);
         rollup.preferences.absorb(stated.preferences);
-        rollup.consents.absorb(stated.consents);
     }
+    context.settle_consents(view, &consents, &mut rollup.consents)?;
+    rollup.consents.absorb(still_in_force);
     Ok(!window.truncated)
 }
 

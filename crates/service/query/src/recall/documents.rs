@@ -15,7 +15,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::traits::Statements;
 use super::window::Window;
-use crate::{ReadContext, TimelineOptions, render, timeline};
+use crate::{Part, ReadContext, TimelineOptions, render, timeline};
 
 /// The ids of one interaction that join it with others.
 const LINKS_MAX: usize = 8;
@@ -49,6 +49,7 @@ impl Documents {
     pub(super) fn of(
         context: &ReadContext<'_>,
         disclosed: &Disclosed<'_>,
+        parts: &[Part],
         window: &mut Window,
         filters: &TimelineOptions,
     ) -> Result<Self, Error> {
@@ -62,7 +63,8 @@ impl Documents {
             documents.statements.note(row, &interaction);
             if disclosed.shows(&interaction) && !interaction.is_taken_back() {
                 documents.add(&disclosed.within(&interaction), aliases, &interaction);
-                let is_wanted = timeline::matches(disclosed, &interaction, filters);
+                let is_wanted = timeline::matches(disclosed, &interaction, filters)
+                    && !timeline::is_repeated(context, disclosed, parts, filters, &interaction)?;
                 documents.all.push(Document { row, is_wanted });
             }
         }

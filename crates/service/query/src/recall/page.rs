@@ -118,7 +118,9 @@ impl Page<'_> {
         let mut matches = Matches::new(self.context, self.view, self.disclosed, filters);
         for row in 0..window.len() {
             let interaction = window.interaction(row)?;
-            if timeline::matches(self.disclosed, &interaction, filters) {
+            if timeline::matches(self.disclosed, &interaction, filters)
+                && !interaction.is_opt_out_copy()
+            {
                 matches.add(&interaction)?;
             }
         }

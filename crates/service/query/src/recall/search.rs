@@ -77,7 +77,8 @@ pub(super) struct Search<'a> {
 impl Search<'_> {
     pub(super) fn fill(&self, page: &mut Page<'_>) -> Result<(), Error> {
         let mut window = Window::read(page.context, page.parts, self.filters)?;
-        let documents = Documents::of(page.context, page.disclosed, &mut window, self.filters)?;
+        let documents =
+            Documents::of(page.context, page.disclosed, page.parts, &mut window, self.filters)?;
         let next_hit = self.add_hits(page, &window, &documents)?;
         page.json.truncated |= window.truncated;
         if window.truncated && page.disclosed.shows_interactions() {

@@ -15,6 +15,7 @@
 //!   ones for its further readers.
 
 mod merge;
+mod repeated;
 
 use std::sync::Arc;
 
@@ -31,6 +32,7 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 
 pub use merge::{Merge, ranges};
+pub(crate) use repeated::is_repeated;
 
 use crate::context::ReadContext;
 use crate::fold::extent::{Part, extent};
@@ -150,7 +152,9 @@ pub(crate) fn latest_rows(
         return Ok(None);
     }
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
-    Page::new(context, disclosed, &options, add).fill_from_fold(view, folded)
+    // The fold has found every part of the profile.
+    let parts = extent(&context.workspace.namespaces, view);
+    Page::new(context, disclosed, &parts, &options, add).fill_from_fold(folded)
 }
 
 /// Calls `add` with a page of the visible interactions of these parts, and returns the token of the
@@ -166,7 +170,8 @@ pub(crate) fn visit(
         return Ok(None);
     }
     let merge = Merge::new(context, parts, options, Order::Descending)?;
-    Page::new(context, disclosed, options, &mut |row| add(&row.interaction)).fill(merge, None)
+    Page::new(context, disclosed, parts, options, &mut |row| add(&row.interaction))
+        .fill(merge, None)
 }
 
 /// The keys of the latest interactions of these parts, up to the limit of the options.
@@ -185,6 +190,7 @@ type Add<'a> = &'a mut dyn FnMut(&Row) -> Result<usize, Error>;
 struct Page<'a> {
     context: &'a ReadContext<'a>,
     disclosed: &'a Disclosed<'a>,
+    parts: &'a [Part],
     options: &'a TimelineOptions,
     add: Add<'a>,
     added: usize,
@@ -197,12 +203,14 @@ impl<'a> Page<'a> {
     fn new(
         context: &'a ReadContext<'a>,
         disclosed: &'a Disclosed<'a>,
+        parts: &'a [Part],
         options: &'a TimelineOptions,
         add: Add<'a>,
     ) -> Self {
         Self {
             context,
             disclosed,
+            parts,
             options,
             add,
             added: 0,
@@ -213,13 +221,8 @@ impl<'a> Page<'a> {
     }
 
     /// Adds the rows that a fold has kept, and then those of the store.
-    fn fill_from_fold(
-        mut self,
-        view: &ProfileView,
-        folded: &Folded,
-    ) -> Result<Option<PageToken>, Error> {
-        // The fold has found every part of the profile.
-        let (context, parts) = (self.context, extent(&self.context.workspace.namespaces, view));
+    fn fill_from_fold(mut self, folded: &Folded) -> Result<Option<PageToken>, Error> {
+        let Self { context, parts, .. } = self;
         let count = folded.profile.rollup.seen.count;
         let is_short = !folded.truncated && count <= SHORT_ROWS_MAX as u64;
         let mut kept = folded.rows.borrow_mut();
@@ -254,7 +257,7 @@ impl<'a> Page<'a> {
         let rest =
             TimelineOptions { page, limit: self.options.limit, ..TimelineOptions::default() };
         let order = if is_short { Order::Ascending } else { Order::Descending };
-        self.fill(Merge::new(context, &parts, &rest, order)?, Some(&mut kept))
+        self.fill(Merge::new(context, parts, &rest, order)?, Some(&mut kept))
     }
 
     /// Adds rows of the store until it is full, and returns the token of the next page.
@@ -300,7 +303,10 @@ impl<'a> Page<'a> {
     fn push(&mut self, row: &Row) -> Result<bool, Error> {
         self.bytes_read += row.bytes;
         self.rows_read += 1;
-        if matches(self.disclosed, &row.interaction, self.options) {
+        let Self { context, disclosed, parts, options, .. } = *self;
+        if matches(disclosed, &row.interaction, options)
+            && !is_repeated(context, disclosed, parts, options, &row.interaction)?
+        {
             self.bytes_kept += (self.add)(row)?;
             self.added += 1;
         }

@@ -13,10 +13,8 @@ use acquaint_identity::{
     Member, Preview, ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source,
 };
 use acquaint_profile::rollup::Consent;
-use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Monoid, Profile, StrandId};
-use acquaint_query::Attribution;
-use acquaint_query::ReadContext;
-use acquaint_query::{is_complete, render};
+use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Profile, StrandId};
+use acquaint_query::{AnchorConsents, Attribution, ReadContext, is_complete, render};
 use acquaint_replica::rollups::rollup_in;
 
 use crate::subject::for_each_interaction;
@@ -106,14 +104,16 @@ impl ConsentChanges {
             self.is_cut = true;
             return Ok(());
         }
-        let mut after = Profile { purposes: before.purposes.clone(), ..acquaint_profile::fold([]) };
+        let mut consents = AnchorConsents::default();
         for_each_interaction(context, &context.extent(view)?, |one| {
             let mut flags = one.flags;
             flags |= if one.source == source.0 { Flags::REVOKED } else { Flags::NONE };
             let stated = rollup_in(context.workspace, &Interaction { flags, ..one.clone() })?;
-            after.rollup.consents.absorb(stated.consents);
+            consents.add(one.identifiers.anchor().id(&context.workspace.secret), &stated);
             Ok::<_, Error>(())
         })?;
+        let mut after = Profile { purposes: before.purposes.clone(), ..acquaint_profile::fold([]) };
+        context.settle_consents(view, &consents, &mut after.rollup.consents)?;
         self.compare(context, (member, view), &decisions(&before), &decisions(&after));
         Ok(())
     }

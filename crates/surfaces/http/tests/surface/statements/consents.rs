@@ -121,7 +121,9 @@ async fn a_refusal_by_a_shared_address_reaches_its_customers() {
         grant().await;
         let public =
             surface.put(PUBLIC, &format!("{key}/consents/ads"), json!({"granted": false})).await;
-        assert!(public.status == 409 && !public.text.contains("pf_"), "{public:?}");
+        assert!(public.status == 200 && !public.text.contains("customers"), "{public:?}");
+        assert_eq!(both().await, [false; 2]);
+        grant().await;
         assert_eq!(surface.decide(key, false).await.json()["customers"], 2);
         assert_eq!(surface.decide(key, true).await.status, 409);
         assert_eq!(both().await, [false; 2]);
@@ -187,7 +189,7 @@ async fn a_public_key_is_told_that_a_server_takes_precedence() {
     let surface = Surface::open().await;
     surface.identify("ada", json!({"email": "ada@example.com"})).await;
     for (part, first, second) in [
-        ("consents/ads", json!({"granted": true}), json!({"granted": false})),
+        ("consents/ads", json!({"granted": false}), json!({"granted": true})),
         ("preferences/size", json!({"value": "secret"}), json!({"value": "m"})),
     ] {
         surface.put(TOKEN, &format!("user_id:ada/{part}"), first).await;
@@ -201,7 +203,6 @@ async fn a_public_key_is_told_that_a_server_takes_precedence() {
         }
     }
     let form = json!({"anonymousId": "form", "context": {"traits": {"email": "ada@example.com"}}});
-    let verdicts = surface.batch(PUBLIC, &[decision(false, form)]).await;
-    assert!(verdicts.to_string().contains("kept_apart"), "under another anchor: {verdicts}");
-    assert_eq!(surface.granted("user_id:ada").await, true);
+    surface.batch(PUBLIC, &[decision(true, form)]).await;
+    assert_eq!(surface.granted("user_id:ada").await, false, "under another anchor");
 }

@@ -69,7 +69,7 @@ async fn a_refusal_stays_through_the_sign_ups_of_others() {
     for other in ["Bob", "Carl", "Dora", "Emil", "Fina", "Gus"] {
         surface.sign_up(other).await;
         assert_eq!(surface.granted(ANN).await, false, "after {other}");
-        assert_eq!(surface.granted(&format!("user_id:{other}")).await, Value::Null);
+        assert_eq!(surface.granted(&format!("user_id:{other}")).await, false);
     }
     let copy = surface.profile(ANN).await["interactions"][0].take();
     assert_eq!(copy["time"].as_str().unwrap()[..22], time[..22], "{copy}");
@@ -240,7 +240,7 @@ async fn a_public_key_cannot_backdate_a_statement() {
     let surface = Surface::open().await;
     let old =
         json!({"userId": "ann", "timestamp": ago(400 * DAY), "context": {"traits": {"vip": true}}});
-    surface.batch(PUBLIC, &[decision(true, old)]).await;
+    surface.batch(PUBLIC, &[decision(false, old)]).await;
     for (age, count) in [(300 * DAY, 0), (0, 1)] {
         let then = surface.get(&format!("/v1/profiles/{ANN}?as_of={}", ago(age))).await.json();
         let counts =

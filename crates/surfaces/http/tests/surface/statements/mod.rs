@@ -3,6 +3,7 @@
 mod agents;
 mod claims;
 mod consents;
+mod copies;
 mod lasting;
 mod preferences;
 mod purposes;
