@@ -61,6 +61,20 @@ pub enum FactStatement {
         /// The decision.
         safeguard: SafeguardBody,
     },
+    /// The opt-outs that a public key has sent in a period are taken back, as after its abuse.
+    /// Those of servers and of proved logins remain.
+    RevokeOptOuts {
+        /// The name of the write key.
+        source: String,
+        /// The start of the period in which they were received, RFC 3339.
+        from: String,
+        /// Its end, which is not included. The default and the latest one is now.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to: Option<String>,
+        /// The effect. Only responses have it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        effect: Option<RevocationBody>,
+    },
 }
 
 /// The effect of revoking the statements of a source on the interactions that were stored then.

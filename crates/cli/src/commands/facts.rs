@@ -84,6 +84,17 @@ enum Statement {
         #[arg(long)]
         statements: bool,
     },
+    /// Take back the opt-outs that a public key has sent in a period; proved ones stay
+    RevokeOptOuts {
+        /// Name of the write key
+        source: String,
+        /// Start of the period in which they were received, such as 2026-01-31T12:00:00Z
+        #[arg(long, value_name = "TIME")]
+        from: String,
+        /// End of the period [default: now]
+        #[arg(long, value_name = "TIME")]
+        to: Option<String>,
+    },
     /// Ignore the identity evidence of one message; the interaction stays
     RevokeMessage {
         /// Any identifier of the message
@@ -111,6 +122,9 @@ impl From<Statement> for FactStatement {
             Statement::Revoke { source, statements: false } => Self::Revoke { source },
             Statement::Revoke { source, statements: true } => {
                 Self::RevokeStatements { source, effect: None }
+            }
+            Statement::RevokeOptOuts { source, from, to } => {
+                Self::RevokeOptOuts { source, from, to, effect: None }
             }
             Statement::RevokeMessage { key, message } => Self::RevokeMessage { key, message },
         }
@@ -163,6 +177,11 @@ pub(super) fn line(fact: &FactBody) -> String {
         FactStatement::Revoke { source } => format!("revoke {source}"),
         FactStatement::RevokeStatements { source, effect } => {
             format!("revoke {source} --statements{}", effect.map(effect_text).unwrap_or_default())
+        }
+        FactStatement::RevokeOptOuts { source, from, to, effect } => {
+            let to = to.as_ref().map(|to| format!(" --to {to}")).unwrap_or_default();
+            let effect = effect.map(effect_text).unwrap_or_default();
+            format!("revoke-opt-outs {source} --from {from}{to}{effect}")
         }
         FactStatement::RevokeMessage { key, message } => {
             format!("revoke-message {key} {message}")

@@ -37,4 +37,4 @@ pub use batcher::gather::ingest;
 pub use ingest::{Ingest, Messages, stored_source};
 pub use legacy::SourceTrust;
 pub use options::{Ack, Attempt, IngestOptions};
-pub use statements::stored_copies;
+pub use statements::{lasting_copies, stored_copies};

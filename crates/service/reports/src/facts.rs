@@ -1,11 +1,12 @@
 //! The list of operator facts.
 
 use acquaint_api::limits::FACTS_MAX;
-use acquaint_api::profiles::{FactBody, FactStatement, FactsBody};
+use acquaint_api::profiles::{FactBody, FactStatement, FactsBody, RevocationBody};
 use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, FactRow, Statement};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
+use acquaint_storage::row::RevokedScope;
 
 /// Rows that one list reads. Undone facts keep their rows.
 const ROWS_MAX: usize = 10 * FACTS_MAX;
@@ -13,8 +14,12 @@ const ROWS_MAX: usize = 10 * FACTS_MAX;
 /// Rows in one read.
 const PAGE_ROWS: usize = 500;
 
-/// The facts in force, in the order in which they were added.
-pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
+/// The facts in force, in the order in which they were added. `progress` gives the effect of a
+/// revocation by the text of its scope.
+pub(crate) fn list(
+    context: &ReadContext<'_>,
+    progress: impl Fn(&str) -> Result<RevocationBody, Error>,
+) -> Result<FactsBody, Error> {
     context.disclosure().require_links("operator facts")?;
     let mut list = FactsBody { facts: Vec::new(), truncated: false };
     let mut after = None;
@@ -26,7 +31,11 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
             if list.facts.len() == FACTS_MAX || context.is_half_spent() {
                 return Ok(FactsBody { truncated: true, ..list });
             }
-            list.facts.extend(body(context, row)?);
+            let Some(mut fact) = body(context, row)? else { continue };
+            if let Statement::RevokeStatements(scope) = &row.fact.statement {
+                fact.statement = revocation(&scope.0, Some(progress(&scope.0)?));
+            }
+            list.facts.push(fact);
         }
         match rows.last() {
             Some(last) if rows.len() == PAGE_ROWS => after = Some(last.fact.id),
@@ -51,9 +60,7 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<Fa
             Statement::Block(a) => FactStatement::Block { key: key(a) },
             Statement::Split(a) => FactStatement::Split { key: key(a) },
             Statement::Revoke(source) => FactStatement::Revoke { source: source.0.clone() },
-            Statement::RevokeStatements(source) => {
-                FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
-            }
+            Statement::RevokeStatements(scope) => revocation(&scope.0, None),
             Statement::Safeguard(safeguard) => match context.safeguard(safeguard)? {
                 Some(safeguard) => FactStatement::Safeguard { safeguard },
                 None => return Ok(None),
@@ -67,4 +74,19 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<Fa
         reason: disclosed.text(&row.fact.reason).into_owned(),
         time: Timestamp(row.fact.at_ms).to_string(),
     }))
+}
+
+/// The statement of a fact that takes back what the text of a [`RevokedScope`] names.
+pub fn revocation(scope: &str, effect: Option<RevocationBody>) -> FactStatement {
+    match RevokedScope::parse(scope) {
+        RevokedScope::Statements(source) => {
+            FactStatement::RevokeStatements { source: source.to_owned(), effect }
+        }
+        RevokedScope::OptOuts { source, from, to } => FactStatement::RevokeOptOuts {
+            source: source.to_owned(),
+            from: from.to_string(),
+            to: Some(to.to_string()),
+            effect,
+        },
+    }
 }

@@ -14,4 +14,5 @@ mod stream;
 mod subject;
 
 pub use export::chunks::ExportTimes;
+pub use facts::revocation;
 pub use reports::Reports;

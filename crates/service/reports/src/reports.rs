@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::{Action, Caller, Disclosure, Operation, now};
-use acquaint_api::profiles::{DoctorBody, FactStatement, FactsBody};
+use acquaint_api::profiles::{DoctorBody, FactsBody};
 use acquaint_api::tracking::SourcesBody;
 use acquaint_audit::Audit;
 use acquaint_error::Error;
@@ -60,14 +60,9 @@ impl Reports {
         let local = Arc::clone(&self.local);
         self.query
             .read(caller, Action::ListFacts, move |_, context| {
-                let mut list = facts::list(context)?;
-                for fact in &mut list.facts {
-                    if let FactStatement::RevokeStatements { source, effect } = &mut fact.statement
-                    {
-                        *effect = Some(local.replica().revocation(context.workspace.id, source)?);
-                    }
-                }
-                context.count_json(list)
+                let progress =
+                    |scope: &str| local.replica().revocation(context.workspace.id, scope);
+                context.count_json(facts::list(context, progress)?)
             })
             .await
     }

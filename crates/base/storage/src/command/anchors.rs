@@ -89,7 +89,7 @@ pub enum AnchorsCommand {
 pub struct RevokeStatements {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// The source.
+    /// The source, or the text of another [scope](crate::row::RevokedScope).
     pub source: String,
     /// The operator fact that is stated or undone.
     pub fact: FactId,

@@ -19,6 +19,7 @@ mod layout;
 mod lifecycle;
 mod refold;
 mod registry;
+mod revoked_scope;
 mod source;
 mod story;
 mod webhook;
@@ -53,6 +54,7 @@ pub use registry::{
     AccessKeyRow, AccessRight, FirstAccessKeyRow, MemberRow, NodeRow, OrderSources, PeerProofRow,
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
+pub use revoked_scope::RevokedScope;
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
 pub use story::{
     NotableRow, ReadingRow, StoryRules, consent_purposes_setting, opt_outs_setting, things_setting,

@@ -1,13 +1,16 @@
 //! The rows with which an anchors group computes rollups again from their interactions.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Bound;
 
 use acquaint_identity::{Evidence, FactId};
 use acquaint_profile::rollup::{Precedence, StorySum};
-use acquaint_profile::{IdentifierId, Rollup, StrandId, Timestamp, WorkspaceId};
+use acquaint_profile::{
+    Flags, IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId,
+};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{Hold, stored};
+use super::{Hold, RevokedScope, stored};
 use crate::codec::{Stored, broken, decode_body, extended};
 use crate::{Error, InteractionId};
 
@@ -15,7 +18,7 @@ use crate::{Error, InteractionId};
 /// consents by [the first rule](Rollup::merge_by_first_rule).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefoldsRow {
-    /// The sources with revoked statements, by workspace and name.
+    /// The revocations, by workspace and the text of their [`RevokedScope`].
     pub revoked: BTreeMap<WorkspaceId, BTreeMap<String, Revocation>>,
     /// The searches for anchors to refold. Only the first one has begun.
     pub sweeps: VecDeque<Sweep>,
@@ -48,6 +51,16 @@ impl RefoldsRow {
     /// The revocation of the statements of a source.
     pub fn revocation(&self, workspace: WorkspaceId, source: &str) -> Option<&Revocation> {
         self.revoked.get(&workspace)?.get(source)
+    }
+
+    /// The flags that the revocations of its source give to an interaction.
+    pub fn flags_of(&self, workspace: WorkspaceId, interaction: &Interaction) -> Flags {
+        let Some(all) = self.revoked.get(&workspace) else { return Flags::NONE };
+        let source = interaction.source.as_str();
+        let following = all.range::<str, _>((Bound::Included(source), Bound::Unbounded));
+        let scopes = following.take_while(|(scope, _)| scope.starts_with(source));
+        let flags = scopes.map(|(scope, _)| RevokedScope::parse(scope).flag_of(interaction));
+        flags.fold(Flags::NONE, |all, flag| all | flag)
     }
 }
 
@@ -94,7 +107,7 @@ impl Sweep {
 pub enum Selection {
     /// Those with a grant that may hold by the first rule only.
     DoubtfulGrants,
-    /// Those with an interaction of this source.
+    /// Those with an interaction of the source of this [`RevokedScope`].
     Source(String),
     /// All of them, for the index of notable interactions and the rules for traits.
     Stories,

@@ -217,8 +217,7 @@ impl Ingest {
         let Some(refolds) = &self.refolds else {
             return Ok(());
         };
-        let is_revoked = refolds.revocation(self.workspace, &interaction.source).is_some();
-        interaction.flags.set(Flags::REVOKED, is_revoked);
+        refold::flag_revoked(interaction, self.workspace, refolds, self.rules.as_ref())?;
         refold::mark_annotation(interaction, self.workspace, refolds);
         let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
         if refolding == Some((self.workspace, Some(location.anchor))) {

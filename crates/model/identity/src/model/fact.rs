@@ -30,7 +30,7 @@ pub enum Statement {
     /// No evidence of the source counts: a write key, or an import.
     Revoke(Source),
     /// No interaction of the source counts, except for its refusals. The anchors groups take them
-    /// back; this is the record.
+    /// back; this is the record. The text can also name a period, for its unproved opt-outs.
     RevokeStatements(Source),
     /// A decision stays, although the evidence that caused it is removed.
     Safeguard(Safeguard),

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// A set of flags. The bits are frozen.
 ///
-/// The upper half is a number: the version of the function from the interaction to its rollup. Like
+/// Bits 16 to 30 are a number: the version of the function from the interaction to its rollup. Like
 /// [`Flags::ORDER_SOURCE`], it decides what the interaction adds to a profile, and every replica
 /// has to decide the same.
 #[derive(
@@ -15,8 +15,10 @@ use serde::{Deserialize, Serialize};
 )]
 pub struct Flags(pub u32);
 
-/// The number of bits for flags.
+/// The first bit of the version.
 const VERSION_SHIFT: u32 = 16;
+/// The bits of the version.
+const VERSION_BITS: u32 = 0x7fff << VERSION_SHIFT;
 
 impl Flags {
     /// No flag.
@@ -55,8 +57,10 @@ impl Flags {
     pub const ANNOTATED: Flags = Flags(16384);
     /// The message names nobody. It is stored under the id of an order, a ticket or the like.
     pub const BY_ID: Flags = Flags(32768);
+    /// An operator has taken back the unproved opt-outs of the message.
+    pub const OPT_OUT_REVOKED: Flags = Flags(1 << 31);
 
-    const NAMES: [(Flags, &str); 16] = [
+    const NAMES: [(Flags, &str); 17] = [
         (Flags::TIME_CLAMPED, "time_clamped"),
         (Flags::ID_DERIVED, "id_derived"),
         (Flags::ID_REUSED, "id_reused"),
@@ -73,19 +77,20 @@ impl Flags {
         (Flags::REDUCED, "reduced"),
         (Flags::ANNOTATED, "annotated"),
         (Flags::BY_ID, "by_id"),
+        (Flags::OPT_OUT_REVOKED, "opt_out_revoked"),
     ];
 
     /// The version of the function from the interaction to its rollup, from 1.
     pub fn rollup_version(self) -> u16 {
-        // The upper half is one less, so that version 1 needs no space.
-        ((self.0 >> VERSION_SHIFT) as u16).saturating_add(1)
+        // The stored number is one less, so that version 1 needs no space.
+        ((self.0 & VERSION_BITS) >> VERSION_SHIFT) as u16 + 1
     }
 
     /// The same flags with another version. 0 counts as 1.
     #[must_use]
     pub fn with_rollup_version(self, version: u16) -> Self {
-        let flags = self.0 & ((1 << VERSION_SHIFT) - 1);
-        Flags(flags | u32::from(version.saturating_sub(1)) << VERSION_SHIFT)
+        let number = u32::from(version.saturating_sub(1)) << VERSION_SHIFT;
+        Flags(self.0 & !VERSION_BITS | number & VERSION_BITS)
     }
 
     /// Whether all flags of `other` are set.

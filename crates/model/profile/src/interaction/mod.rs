@@ -101,9 +101,10 @@ impl Interaction {
             || is_server && !self.flags.contains(Flags::NO_ORDER_SOURCE)
     }
 
-    /// Whether it is revoked, and no record of a refusal. No timeline shows it.
+    /// Whether it is revoked, and no record of a refusal that counts. No timeline shows it.
     pub fn is_taken_back(&self) -> bool {
         self.flags.contains(Flags::REVOKED) && !self.is_refusal()
+            || self.flags.contains(Flags::OPT_OUT_REVOKED) && self.is_refusal()
     }
 
     /// Whether the store has made it, to keep an opt-out with a customer.
@@ -114,7 +115,7 @@ impl Interaction {
     /// Whether it counts as an interaction of its customer. If not, only its opt-outs have an
     /// effect.
     pub fn is_counted(&self) -> bool {
-        !self.flags.contains(Flags::REVOKED) && !self.is_opt_out_copy()
+        !self.flags.contains(Flags::REVOKED) && !self.is_taken_back() && !self.is_opt_out_copy()
     }
 
     /// Whether it is the event `Consent Updated` with a refusal.

@@ -13,7 +13,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Consent, Consents, Entry, Latest, Rollup, Sample, StatementKey};
-use crate::{Browser, Interaction, Monoid, Trust};
+use crate::{Browser, Flags, Interaction, Monoid, Trust};
 
 /// The maximum number of browsers whose opt-outs of a purpose are kept, and as many for grants.
 pub const BROWSERS_MAX: usize = 8;
@@ -24,7 +24,7 @@ pub const BROWSER_PURPOSES_MAX: usize = 32;
 const LOGIN: &str = "user_id";
 
 /// The sender of a decision: its browser if it names one, and whether a public key has sent it.
-pub type Decider = StatementKey<Option<Browser>>;
+pub(crate) type Decider = StatementKey<Option<Browser>>;
 
 impl Decider {
     /// A server that speaks for the customer, and not for a browser.
@@ -85,9 +85,13 @@ impl Decisions {
 }
 
 impl Rollup {
-    /// Completes the rollup of one interaction with the sender of its decisions.
+    /// Completes the rollup of one interaction with the sender of its decisions, and removes the
+    /// opt-outs that an operator has taken back.
     #[must_use]
     pub fn with_decisions(mut self, interaction: &Interaction) -> Self {
+        if interaction.flags.contains(Flags::OPT_OUT_REVOKED) {
+            self.consents.entries.retain(|_, entry| entry.value != Consent::Refused);
+        }
         if self.consents.entries.is_empty() {
             return self;
         }

@@ -140,6 +140,28 @@ pub fn stored_copies(
     Ok(copies)
 }
 
+/// The same for any identifier that a fact can take from its customer, also for a browser.
+pub fn lasting_copies(
+    context: &ReadContext<'_>,
+    anchor: IdentifierId,
+) -> Result<Vec<Interaction>, Error> {
+    let (view, workspace) = (&context.view, context.workspace);
+    let rollup = consents_under(view, workspace.id, anchor)?;
+    let opt_outs = BTreeSet::from_iter(rollup.opt_outs());
+    let mut copies = if opt_outs.is_empty() { Vec::new() } else { stored_copies(context, anchor)? };
+    for (purpose, entry, is_proved) in opt_outs {
+        let Some(row) = interaction_of(view, workspace.id, anchor, entry)? else { continue };
+        let Some(refusal) = Refusal::of_any(workspace, 0, &row.interaction) else { continue };
+        for place in refusal.places_with_customer(context, entry)? {
+            let own = consents_under(view, workspace.id, place.anchor().id(&workspace.secret))?;
+            if !has_opt_out(&own, purpose, entry.time, is_proved) {
+                copies.push(refusal.copy(purpose, &place));
+            }
+        }
+    }
+    Ok(copies)
+}
+
 /// The rollup of an anchor without its large parts.
 fn consents_under(
     view: &View<'_>,

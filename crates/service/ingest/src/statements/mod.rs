@@ -40,7 +40,7 @@ use plan::{LOGIN, NoEffect, Plan};
 use repetition::Call;
 
 pub(crate) use kept_refusals::AddressLink;
-pub use kept_refusals::stored_copies;
+pub use kept_refusals::{lasting_copies, stored_copies};
 pub(crate) use refusals::Refusal;
 
 /// The detail of a statement under a key that only claims its customer.

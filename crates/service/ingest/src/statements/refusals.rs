@@ -64,22 +64,25 @@ pub(super) struct Copies {
 }
 
 impl Refusal {
-    /// The refusals of a message, if they may need copies.
+    /// The refusals of a message, if they may need copies at its arrival.
     pub(crate) fn of(workspace: &Workspace, index: usize, message: &Interaction) -> Option<Self> {
         let event = message.tracked_event().unwrap_or_default();
-        let is_refusal = message.is_refusal() || workspace.story.aliases.is_opt_out(event);
-        let is_contact = message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
-        let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
-            && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
-        let is_server = message.trust == Trust::Server;
-        let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
-            && (is_refusal && !is_past_visit || is_server && is_contact);
-        let is_line = is_server && message.message_id.is(MessageId::LINE);
-        let is_renewable = is_line && message.time == message.received;
         // Other messages repeat the state of a banner, on every page.
-        if !(is_refusal || is_banner(event) || is_by_address || is_renewable) {
-            return None;
-        }
+        let is_decision = is_event_of_refusal(workspace, message)
+            || is_banner(event)
+            || is_by_address(workspace, message)
+            || is_renewable(message);
+        is_decision.then(|| Self::of_any(workspace, index, message))?
+    }
+
+    /// The refusals of any message.
+    pub(super) fn of_any(
+        workspace: &Workspace,
+        index: usize,
+        message: &Interaction,
+    ) -> Option<Self> {
+        let (is_by_address, is_renewable) =
+            (is_by_address(workspace, message), is_renewable(message));
         let purposes = rollup_in(workspace, message).ok()?.refused().map(str::to_owned).collect();
         let mut draft = Interaction {
             kind: Kind::Track,
@@ -216,6 +219,28 @@ impl Refusal {
         user
     }
 
+    /// The identifiers under which a refusal stays with the customer for whom it is in force.
+    pub(super) fn places_with_customer(
+        &self,
+        context: &ReadContext<'_>,
+        refusal: &Entry<Consent>,
+    ) -> Result<Vec<Identifiers>, Error> {
+        let anchor = self.draft.identifiers.anchor();
+        if anchor.namespace.as_str() == LOGIN {
+            return Ok(Vec::new());
+        }
+        let Addressee { identifiers, mut lasting, profile, .. } =
+            match context.addressee(&self.key()) {
+                Err(Error::Shared { .. } | Error::Refused { .. }) => return Ok(Vec::new()),
+                customer => customer?,
+            };
+        if lasting.is_empty() && identifiers.anchor() != anchor {
+            lasting.push(identifiers);
+        }
+        let is_in_force = profile.rollup.consents.entries.values().any(|held| held == refusal);
+        Ok(if is_in_force { lasting } else { Vec::new() })
+    }
+
     fn copy_to(&self, customer: &Addressee, purposes: &[String], copies: &mut Vec<Interaction>) {
         for purpose in purposes {
             let rival = |is_public| customer.profile.rival_of(purpose, true, is_public);
@@ -278,4 +303,26 @@ impl Refusal {
         let (namespace, value) = (anchor.namespace.as_str().to_owned(), anchor.value.clone());
         ProfileKey::Identifier { namespace, value }
     }
+}
+
+fn is_event_of_refusal(workspace: &Workspace, message: &Interaction) -> bool {
+    let event = message.tracked_event().unwrap_or_default();
+    message.is_refusal() || workspace.story.aliases.is_opt_out(event)
+}
+
+/// Whether a message speaks for an address or a device, and not for a login or a past visit.
+fn is_by_address(workspace: &Workspace, message: &Interaction) -> bool {
+    let is_contact = message.trust == Trust::Server
+        && message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
+    let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
+        && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
+    message.identifiers.anchor().namespace.as_str() != LOGIN
+        && (is_event_of_refusal(workspace, message) && !is_past_visit || is_contact)
+}
+
+/// Whether a message is an undated line of an import.
+fn is_renewable(message: &Interaction) -> bool {
+    message.trust == Trust::Server
+        && message.message_id.is(MessageId::LINE)
+        && message.time == message.received
 }

@@ -12,14 +12,15 @@ use acquaint_identity::{
     EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, Refusal, RevokedMessage, RowKey,
     RowValue, Source, Statement, Undo,
 };
-use acquaint_ingest::{stored_copies, stored_source};
-use acquaint_profile::{Identifier, IdentifierId, Interaction, Timestamp};
-use acquaint_query::ReadContext;
+use acquaint_ingest::stored_source;
+use acquaint_profile::{Identifier, IdentifierId, Timestamp};
+use acquaint_reports::revocation;
 use acquaint_storage::Graph;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::ALL_CUSTOMERS;
 use rand::RngExt;
 
+use super::revoke_statements::opt_outs_of;
 use crate::Node;
 
 impl Node {
@@ -35,28 +36,10 @@ impl Node {
         let operation =
             self.operation_of_fact(caller, Action::StateFact, id, &request.statement)?;
         let state = async {
-            self.keep_refusals(caller, &request.statement).await?;
+            self.keep_opt_outs(caller, &request.statement).await?;
             self.state_fact(caller, id, at, request).await
         };
         self.audit.audited_change(caller, operation, state).await
-    }
-
-    /// Gives customers the refusals of an address that a fact takes from them. They lack these if
-    /// they come from the export of an earlier release, or got the address by another fact.
-    async fn keep_refusals(&self, caller: &Caller, given: &FactStatement) -> Result<(), Error> {
-        let keys = match given {
-            FactStatement::NeverLink { a, b } => vec![a, b],
-            FactStatement::Block { key } | FactStatement::Split { key } => vec![key],
-            _ => return Ok(()),
-        };
-        let keys = Vec::from_iter(keys.into_iter().filter_map(|key| key.parse().ok()));
-        self.local.barrier().await?;
-        let read = self.query.read_for_write(caller, move |context| copies_of(context, &keys));
-        let copies = read.await?;
-        if copies.is_empty() {
-            return Ok(());
-        }
-        self.ingest.store_accepted(&*self.local.workspace(caller.workspace)?, copies).await
     }
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
@@ -111,6 +94,7 @@ impl Node {
             | FactStatement::RevokeMessage { key, .. } => vec![key],
             FactStatement::Revoke { .. }
             | FactStatement::RevokeStatements { .. }
+            | FactStatement::RevokeOptOuts { .. }
             | FactStatement::Safeguard { .. } => {
                 return Ok(action.on(&id.to_string()).about([ALL_CUSTOMERS]));
             }
@@ -155,8 +139,8 @@ impl Node {
             self.exclude_message(&workspace, &fact, message).await?;
         }
         let mut statement = request.statement.clone();
-        if let FactStatement::RevokeStatements { source, effect } = &mut statement {
-            *effect = self.take_back(&workspace, &fact, stored_source(source)).await?;
+        if let Statement::RevokeStatements(Source(scope)) = &fact.statement {
+            statement = revocation(scope, self.take_back(&workspace, &fact, scope).await?);
         }
         Ok(FactBody {
             id: fact.id.to_string(),
@@ -301,6 +285,11 @@ impl Node {
                 bounded("source", source)?;
                 Ok(Statement::RevokeStatements(Source(stored_source(source).to_owned())))
             }
+            FactStatement::RevokeOptOuts { source, from, to, .. } => {
+                bounded("source", source)?;
+                let scope = opt_outs_of(stored_source(source), from, to.as_deref())?;
+                Ok(Statement::RevokeStatements(Source(scope.to_string())))
+            }
             FactStatement::Revoke { source } => {
                 bounded("source", source)?;
                 Ok(Statement::Revoke(Source(source.clone())))
@@ -327,22 +316,6 @@ impl Node {
             other => Err(Error::Inconsistent(format!("unexpected outcome of a fact: {other:?}"))),
         }
     }
-}
-
-/// The copies that the customers of these addresses lack, of the refusals under each spelling.
-fn copies_of(context: &ReadContext<'_>, keys: &[ProfileKey]) -> Result<Vec<Interaction>, Error> {
-    let mut copies = Vec::new();
-    for key in keys {
-        // The fact itself refuses an invalid key.
-        let (Ok(Some(address)), Ok(view)) = (context.address(key), context.profile(key)) else {
-            continue;
-        };
-        let members = view.members.iter().filter(|member| member.vertex == address);
-        for spelling in members.flat_map(|member| &member.identifiers) {
-            copies.extend(stored_copies(context, IdentifierId(spelling.id.0))?);
-        }
-    }
-    Ok(copies)
 }
 
 /// The customers that a fact names.

@@ -9,12 +9,14 @@
 
 use std::time::{Duration, Instant};
 
+use acquaint_access::now;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::RevocationBody;
 use acquaint_error::Error;
 use acquaint_identity::FactId;
-use acquaint_profile::WorkspaceId;
+use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
+use acquaint_storage::row::RevokedScope;
 use futures::future::try_join_all;
 
 use crate::Node;
@@ -50,4 +52,26 @@ impl Node {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
+}
+
+/// The unproved opt-outs that a key has sent in a period. It ends now at the latest, so that no
+/// later opt-out is lost.
+pub(super) fn opt_outs_of<'a>(
+    source: &'a str,
+    from: &str,
+    to: Option<&str>,
+) -> Result<RevokedScope<'a>, Error> {
+    let invalid = |message: String| Error::refused(ErrorCode::InvalidRequest, message);
+    let time = |name: &str, text: &str| {
+        Timestamp::parse_rfc3339(text).map_err(|_| {
+            invalid(format!("cannot read `{name}`: expected a time such as 2026-01-31T12:00:00Z"))
+        })
+    };
+    let from = time("from", from)?;
+    let to = to.map_or(Ok(Timestamp::MAX), |to| time("to", to))?.min(now());
+    if to <= from {
+        let reason = format!("the period ends at {to}, and does not begin before that");
+        return Err(invalid(format!("cannot take back opt-outs: {reason}")));
+    }
+    Ok(RevokedScope::OptOuts { source, from, to })
 }

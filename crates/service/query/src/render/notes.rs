@@ -21,6 +21,9 @@ const NOTES: [(Flags, Note); 12] = [
 
 /// The flags of an interaction as the notes of the API.
 pub fn notes(flags: Flags) -> Vec<Note> {
+    // One note says that an operator has taken back the message, or its opt-outs.
+    let is_revoked = flags.contains(Flags::OPT_OUT_REVOKED);
+    let flags = if is_revoked { flags | Flags::REVOKED } else { flags };
     NOTES.into_iter().filter(|(flag, _)| flags.contains(*flag)).map(|(_, note)| note).collect()
 }
 

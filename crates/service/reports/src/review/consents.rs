@@ -12,10 +12,10 @@ use acquaint_error::Error;
 use acquaint_identity::{
     Member, Preview, ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source,
 };
-use acquaint_profile::rollup::Consent;
-use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Profile, StrandId};
+use acquaint_profile::{Day, IdentifierId, Interaction, Profile, StrandId};
 use acquaint_query::{AnchorConsents, Attribution, ReadContext, is_complete, render};
 use acquaint_replica::rollups::rollup_in;
+use acquaint_storage::row::RevokedScope;
 
 use crate::subject::for_each_interaction;
 
@@ -60,9 +60,12 @@ impl ConsentChanges {
         Ok(found)
     }
 
-    /// The changes by taking back the statements of a source. Only its grants go.
-    pub(super) fn of_source(context: &ReadContext<'_>, source: &Source) -> Result<Self, Error> {
-        let prefix = RowPrefix::SourceStrands(source.id());
+    /// The changes by taking back the grants of a source, or its unproved opt-outs.
+    pub(super) fn of_source(
+        context: &ReadContext<'_>,
+        scope: RevokedScope<'_>,
+    ) -> Result<Self, Error> {
+        let prefix = RowPrefix::SourceStrands(Source(scope.source().to_owned()).id());
         let strands = context.rows().scan(&prefix, None, STRANDS_MAX + 1)?;
         let mut found = Self { is_cut: strands.len() > STRANDS_MAX, ..Self::default() };
         let (mut owners, mut ids) = (Attribution::default(), BTreeSet::new());
@@ -83,7 +86,7 @@ impl ConsentChanges {
                 break;
             }
             if let Some(view) = context.customer(id)? {
-                found.take_back(context, &view, source)?;
+                found.take_back(context, &view, scope)?;
             }
         }
         Ok(found)
@@ -93,21 +96,19 @@ impl ConsentChanges {
         &mut self,
         context: &ReadContext<'_>,
         view: &ProfileView,
-        source: &Source,
+        scope: RevokedScope<'_>,
     ) -> Result<(), Error> {
         let before = context.fold(view)?.profile;
-        let has_grant = before
-            .consents()
-            .any(|held| held.entry.source == source.0 && held.entry.value != Consent::Refused);
-        let Some(member) = view.members.first().filter(|_| has_grant) else { return Ok(()) };
+        let mut decided = before.rollup.consents.entries.values();
+        let has_decided = decided.any(|entry| entry.source == scope.source());
+        let Some(member) = view.members.first().filter(|_| has_decided) else { return Ok(()) };
         if before.rollup.seen.count > INTERACTIONS_MAX {
             self.is_cut = true;
             return Ok(());
         }
         let mut consents = AnchorConsents::default();
         for_each_interaction(context, &context.extent(view)?, |one| {
-            let mut flags = one.flags;
-            flags |= if one.source == source.0 { Flags::REVOKED } else { Flags::NONE };
+            let flags = one.flags | scope.flag_of(one);
             let stated = rollup_in(context.workspace, &Interaction { flags, ..one.clone() })?;
             consents.add(one.identifiers.anchor().id(&context.workspace.secret), &stated);
             Ok::<_, Error>(())

@@ -6,6 +6,7 @@ use acquaint_error::Error;
 use acquaint_identity::{Fact, Preview, ProfileView, Statement};
 use acquaint_query::ReadContext;
 use acquaint_query::render;
+use acquaint_storage::row::RevokedScope;
 
 use super::consents::ConsentChanges;
 
@@ -20,7 +21,9 @@ pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<FactEffectB
     let preview = Preview::of(&context.rows(), &context.serving_rules().rules, fact)?
         .map_err(|refusal| Error::refused(ErrorCode::InvalidRequest, refusal.to_string()))?;
     let consents = match &fact.statement {
-        Statement::RevokeStatements(source) => ConsentChanges::of_source(context, source)?,
+        Statement::RevokeStatements(scope) => {
+            ConsentChanges::of_source(context, RevokedScope::parse(&scope.0))?
+        }
         _ => ConsentChanges::of_profiles(context, &preview)?,
     };
     let profiles = PreviewBody {

@@ -91,6 +91,11 @@ pub(super) fn words(statement: &FactStatement) -> Markup {
             FactStatement::RevokeStatements { source, .. } => {
                 "The statements of the source " (text(source)) " do not count, except for refusals"
             }
+            FactStatement::RevokeOptOuts { source, from, to, .. } => {
+                "The unproved opt-outs of the source " (text(source)) " from " (text(from))
+                @if let Some(to) = to { " to " (text(to)) }
+                " do not count"
+            }
             FactStatement::RevokeMessage { key, message } => {
                 "The message " (text(message)) " of " (identifier(key)) " links no identifiers"
             }

@@ -27,7 +27,9 @@ use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
-use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, StoredBytesRow, Sweep};
+use acquaint_storage::row::{
+    ReadingRow, RefoldsRow, RevokedScope, Selection, StoredBytesRow, Sweep,
+};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot, SlotMap};
 
 use crate::machine::outbox::Output;
@@ -208,7 +210,8 @@ fn revoke(
         return false;
     }
     if was_revoked != sources.contains_key(&source) {
-        if reach == Reach::AlsoAnnotations {
+        let is_whole = matches!(RevokedScope::parse(&source), RevokedScope::Statements(_));
+        if is_whole && reach == Reach::AlsoAnnotations {
             enqueue(refolds, new_sweep(workspace, Selection::Annotations(source.clone())), batch);
         }
         enqueue(refolds, new_sweep(workspace, Selection::Source(source)), batch);
@@ -248,8 +251,8 @@ fn advance(
     Ok(false)
 }
 
-/// Sets or clears the flag of an interaction of the sweep's source, and counts it. Returns whether
-/// the flag has changed.
+/// Sets or clears the flags of an interaction of the sweep's source, and counts it. Returns whether
+/// they have changed.
 fn mark(
     interaction: &mut Interaction,
     sweep: &Sweep,
@@ -259,16 +262,43 @@ fn mark(
     if let Selection::Annotations(source) = &sweep.selection {
         return Ok(annotations::sweep(interaction, sweep.workspace, source, refolds));
     }
-    if !matches!(&sweep.selection, Selection::Source(source) if *source == interaction.source) {
+    let Selection::Source(text) = &sweep.selection else { return Ok(false) };
+    let scope = RevokedScope::parse(text);
+    if scope.source() != interaction.source {
         return Ok(false);
     }
-    let sources = refolds.revoked.get_mut(&sweep.workspace);
-    let revocation = sources.and_then(|sources| sources.get_mut(&interaction.source));
     let before = interaction.flags;
-    interaction.flags.set(Flags::REVOKED, revocation.is_some());
+    flag_revoked(interaction, sweep.workspace, refolds, Some(rules))?;
+    let revocation = refolds.revoked.get_mut(&sweep.workspace).and_then(|all| all.get_mut(text));
     if let Some(revocation) = revocation.filter(|_| !interaction.message_id.is(MessageId::COPY)) {
-        revocation.interactions += u64::from(interaction.is_taken_back());
+        let is_taken_back = match scope {
+            RevokedScope::Statements(_) => interaction.is_taken_back(),
+            RevokedScope::OptOuts { .. } => {
+                scope.flag_of(interaction) != Flags::NONE
+                    && interaction.flags.contains(Flags::OPT_OUT_REVOKED)
+            }
+        };
+        revocation.interactions += u64::from(is_taken_back);
         revocation.refusals += indexed(interaction, Some(rules))?.0.refused().count() as u64;
     }
     Ok(interaction.flags != before)
+}
+
+/// Gives an interaction the flags of the revocations in force.
+pub(super) fn flag_revoked(
+    interaction: &mut Interaction,
+    workspace: WorkspaceId,
+    refolds: &RefoldsRow,
+    rules: Option<&ReadingRow>,
+) -> Result<(), Error> {
+    let flags = refolds.flags_of(workspace, interaction);
+    interaction.flags.set(Flags::REVOKED, flags.contains(Flags::REVOKED));
+    interaction.flags.set(Flags::OPT_OUT_REVOKED, false);
+    // Most messages of such a period have no opt-out, and stay as they are.
+    if flags.contains(Flags::OPT_OUT_REVOKED)
+        && indexed(interaction, rules)?.0.refused().next().is_some()
+    {
+        interaction.flags |= Flags::OPT_OUT_REVOKED;
+    }
+    Ok(())
 }

@@ -92,7 +92,9 @@ fn edit(
     let mut new_bytes = 0;
     if let Edit::Replace(mut new) = edit {
         // A revocation can have come after the sender has read the row.
-        new.interaction.flags.set(Flags::REVOKED, old.interaction.flags.contains(Flags::REVOKED));
+        for flag in [Flags::REVOKED, Flags::OPT_OUT_REVOKED] {
+            new.interaction.flags.set(flag, old.interaction.flags.contains(flag));
+        }
         annotations::carry_over(&old.interaction, &mut new.interaction);
         new.revoked_by.extend(&old.revoked_by);
         new_bytes = batch.put_measured(&key, &*new);

@@ -3,7 +3,7 @@
 use acquaint_profile::reading::Aliases;
 use acquaint_profile::rollup::Consent;
 use acquaint_profile::{Day, Flags, IdentifierId, StrandId, Timestamp, WorkspaceId};
-use acquaint_storage::row::{InteractionRow, RollupRow, Selection, StrandRow, Sweep};
+use acquaint_storage::row::{InteractionRow, RevokedScope, RollupRow, Selection, StrandRow, Sweep};
 use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
 
 use super::page::Page;
@@ -48,10 +48,12 @@ pub(super) fn search(
     for (key, row) in rows {
         // A selected anchor has the last key that it can have, so it is refolded once.
         let selected = match (&key, &sweep.selection) {
-            (&Key::Strand { anchor, .. }, Selection::Source(source)) => {
+            (&Key::Strand { anchor, .. }, Selection::Source(scope)) => {
                 let last = Key::Strand { slot, workspace, anchor, strand: StrandId([u8::MAX; 16]) };
                 let row: StrandRow = codec::decode(&row)?;
-                row.sources.contains_key(source).then_some((anchor, last))
+                row.sources
+                    .contains_key(RevokedScope::parse(scope).source())
+                    .then_some((anchor, last))
             }
             (&Key::Rollup { anchor, .. }, selection) => {
                 let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();

@@ -9,6 +9,7 @@ mod preferences;
 mod purposes;
 mod receivers;
 mod retries;
+mod senders;
 
 use axum::body::Body;
 use axum::http::Request;

@@ -1,0 +1,125 @@
+//! Keeps opt-outs with their customers when a fact takes an identifier or its evidence away.
+//!
+//! Most opt-outs got their copies on arrival. Those on a browser before a login did not, nor those
+//! from the export of an earlier release. The copies are stored before the fact is.
+
+use std::collections::BTreeSet;
+
+use acquaint_access::Caller;
+use acquaint_api::ProfileKey;
+use acquaint_api::profiles::FactStatement;
+use acquaint_error::Error;
+use acquaint_identity::{Member, Reader, RowKey, RowPrefix, RowValue, Source};
+use acquaint_ingest::lasting_copies;
+use acquaint_profile::{IdentifierId, Interaction};
+use acquaint_query::ReadContext;
+
+use crate::Node;
+
+/// The combinations of identifiers of a source that are searched for opt-outs, at most.
+const STRANDS_MAX: usize = 262_144;
+/// Those of one read.
+const PAGE_STRANDS: usize = 512;
+
+/// The identifiers of a profile that a fact about one of its keys can take away.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Taken {
+    TheKey,
+    Any,
+}
+
+impl Node {
+    /// Gives customers copies of the opt-outs that a fact would take from them.
+    pub(super) async fn keep_opt_outs(
+        &self,
+        caller: &Caller,
+        given: &FactStatement,
+    ) -> Result<(), Error> {
+        let (keys, taken) = match given {
+            FactStatement::NeverLink { a, b } => (vec![a, b], Taken::TheKey),
+            FactStatement::Block { key } | FactStatement::Split { key } => {
+                (vec![key], Taken::TheKey)
+            }
+            FactStatement::RevokeMessage { key, .. } => (vec![key], Taken::Any),
+            FactStatement::Revoke { source } => return self.keep_of_source(caller, source).await,
+            _ => return Ok(()),
+        };
+        let keys = Vec::from_iter(keys.into_iter().filter_map(|key| key.parse().ok()));
+        self.local.barrier().await?;
+        let read = self.query.read_for_write(caller, move |context| of_keys(context, &keys, taken));
+        self.store_copies(caller, read.await?).await
+    }
+
+    async fn keep_of_source(&self, caller: &Caller, source: &str) -> Result<(), Error> {
+        self.local.barrier().await?;
+        let (id, mut after) = (Source(source.to_owned()).id(), None);
+        for _ in 0..STRANDS_MAX / PAGE_STRANDS {
+            let read = move |context: &ReadContext<'_>| {
+                of_strands(context, &RowPrefix::SourceStrands(id), after.as_ref())
+            };
+            let copies;
+            (copies, after) = self.query.read_for_write(caller, read).await?;
+            self.store_copies(caller, copies).await?;
+            if after.is_none() {
+                return Ok(());
+            }
+        }
+        tracing::warn!(
+            source,
+            "number of combinations of identifiers exceeds limit {STRANDS_MAX}: opt-outs under the \
+             others get no copies"
+        );
+        Ok(())
+    }
+
+    async fn store_copies(&self, caller: &Caller, copies: Vec<Interaction>) -> Result<(), Error> {
+        if copies.is_empty() {
+            return Ok(());
+        }
+        self.ingest.store_accepted(&*self.local.workspace(caller.workspace)?, copies).await
+    }
+}
+
+/// The copies for the profiles of some keys, of the opt-outs under each spelling.
+fn of_keys(
+    context: &ReadContext<'_>,
+    keys: &[ProfileKey],
+    taken: Taken,
+) -> Result<Vec<Interaction>, Error> {
+    let mut copies = Vec::new();
+    for key in keys {
+        // The fact itself refuses an invalid key.
+        let (Ok(vertex), Ok(view)) = (context.vertex(key), context.profile(key)) else { continue };
+        let is_taken = |member: &&Member| taken == Taken::Any || member.vertex == vertex;
+        for spelling in view.members.iter().filter(is_taken).flat_map(|one| &one.identifiers) {
+            copies.extend(lasting_copies(context, IdentifierId(spelling.id.0))?);
+        }
+    }
+    Ok(copies)
+}
+
+/// The copies for a page of the strands of a source, and its last key if more can follow.
+fn of_strands(
+    context: &ReadContext<'_>,
+    prefix: &RowPrefix,
+    after: Option<&RowKey>,
+) -> Result<(Vec<Interaction>, Option<RowKey>), Error> {
+    let mut page = context.rows().scan(prefix, after, PAGE_STRANDS)?;
+    let mut identifiers = BTreeSet::new();
+    for (key, _) in &page {
+        if let &RowKey::SourceStrand { source, strand } = key
+            && let Some(RowValue::Evidence(seen)) =
+                context.rows().get(&RowKey::Evidence { strand, source })?
+        {
+            // An identifier that was sent alone has no link to lose.
+            let linked = seen.identifiers.iter().filter(|_| seen.identifiers.len() > 1);
+            identifiers.extend(linked.map(|one| IdentifierId(one.id.0)));
+        }
+    }
+    let mut copies = Vec::new();
+    for identifier in identifiers {
+        copies.extend(lasting_copies(context, identifier)?);
+    }
+    let is_full = page.len() == PAGE_STRANDS;
+    Ok((copies, page.pop().filter(|_| is_full).map(|(key, _)| key)))
+}
