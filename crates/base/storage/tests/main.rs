@@ -9,6 +9,7 @@ mod frozen;
 mod frozen_annotations;
 mod frozen_annotator;
 mod frozen_causes;
+mod frozen_decisions;
 mod frozen_editions;
 mod frozen_layout;
 mod frozen_lifecycle;

@@ -156,10 +156,11 @@ impl Before<'_> {
         self.own.into_iter().chain(self.ancestry.others.values())
     }
 
-    /// The cause of the differences to a new row.
+    /// The cause of the differences to a new row. A copy of an opt-out is in none of its counts.
     pub(crate) fn cause(
         &self,
         new: &CustomerRow,
+        has_opt_out_copy: bool,
         at: Timestamp,
         history_ms: i64,
     ) -> MembershipCause {
@@ -176,8 +177,10 @@ impl Before<'_> {
         let is_maintained = named.has(Causes::MAINTENANCE);
         let is_new = |cause: Causes| !is_maintained || named.has(cause);
         let interactions: u64 = self.rows().map(|row| row.interactions).sum();
-        let has_grown = new.interactions > interactions;
-        let has_message = is_new(Causes::LIVE) && self.has_gained_live(new);
+        let may_be_copy = |cause: Causes| has_opt_out_copy && !is_maintained && named.has(cause);
+        let has_grown = new.interactions > interactions || may_be_copy(Causes::IMPORT);
+        let has_message =
+            is_new(Causes::LIVE) && self.has_gained_live(new) || may_be_copy(Causes::LIVE);
         let Some(origin) = self.ancestry.origin.as_ref().filter(|_| is_known) else {
             let is_due = self.own.and_then(|own| own.timer).is_some_and(|timer| timer <= at);
             return if has_message {

@@ -18,7 +18,7 @@ use acquaint_experience_rows::queues::Queued;
 use acquaint_experience_rows::records::Records;
 use acquaint_follower::{Change, Customer};
 use acquaint_identity::{IdentifierId, ProfileView};
-use acquaint_profile::Timestamp;
+use acquaint_profile::{MessageId, Timestamp};
 use acquaint_query::record::Record;
 use acquaint_query::{Depth, Folded, ReadContext, is_complete};
 use acquaint_replica::rollups::rollup_in;
@@ -107,6 +107,12 @@ impl Receipts {
     }
 }
 
+/// Whether a copy of an opt-out decides one of the consents of a customer.
+fn has_opt_out_copy(folded: &Folded) -> bool {
+    let mut consents = folded.profile.consents();
+    consents.any(|held| held.entry.message_id.is(MessageId::COPY))
+}
+
 impl Evaluator<'_> {
     fn records(&self) -> Records<'_> {
         Records { view: &self.rows.view, workspace: self.rows.workspace }
@@ -152,7 +158,12 @@ impl Evaluator<'_> {
         // After a merge or a split, the row of this id is that of another customer.
         let is_same = ancestry.previous(id).is_none() && !is_dependent;
         let kept = match old.as_ref().filter(|_| is_same) {
-            Some(old) if self.keeps_segments(context, &old.row, &record, folded)? => Some(old),
+            Some(old)
+                if self.keeps_consents(&old.row, &customer.view, folded)
+                    && self.keeps_segments(context, &old.row, &record, folded)? =>
+            {
+                Some(old)
+            }
             _ => None,
         };
         let has_messages = record.added().is_none_or(|added| added.len() > 0);
@@ -194,6 +205,20 @@ impl Evaluator<'_> {
 
     fn is_due(&self, timer: Option<Timestamp>) -> bool {
         timer.is_some_and(|timer| timer <= self.at)
+    }
+
+    /// The granted purposes of a customer, each with its end.
+    fn grants(&self, view: &ProfileView, folded: &Folded) -> Vec<(String, Option<Timestamp>)> {
+        let granted = folded.profile.consents().filter(|held| held.entry.value.is_granted(self.at));
+        // The part of a profile that was not read could have an opt-out.
+        let granted = granted.filter(|_| is_complete(view, folded));
+        granted.map(|held| (held.subject.to_owned(), held.entry.value.expires())).collect()
+    }
+
+    /// Whether no consent has changed without a message in the record: by the copy of an opt-out,
+    /// or by the proof of a link.
+    fn keeps_consents(&self, old: &CustomerRow, view: &ProfileView, folded: &Folded) -> bool {
+        !has_opt_out_copy(folded) && old.consents == self.grants(view, folded)
     }
 
     /// Whether the segments that a row has decided still have these results.
@@ -285,19 +310,13 @@ impl Evaluator<'_> {
         past.joined.iter().for_each(|entry| receipts.add(entry, self.history_ms));
         let others = receipts.live_annotations + past.joined.len() as u64;
         let customer = past.customer();
-        let granted = folded
-            .profile
-            .consents()
-            .filter(|held| is_complete(view, folded) && held.entry.value.is_granted(self.at));
         let previous = before.ancestry.previous(view.canonical);
         let mut row = CustomerRow {
             revision: self.progress.revision,
             edition: self.progress.edition,
             is_truncated: customer.is_truncated(),
             previous: previous.or_else(|| Some(before.own?.previous.clone())).unwrap_or_default(),
-            consents: granted
-                .map(|held| (held.subject.to_owned(), held.entry.value.expires()))
-                .collect(),
+            consents: self.grants(view, folded),
             interactions: folded.profile.rollup.seen.count + others,
             live: receipts.live,
             live_ms: receipts.last_live_ms,
@@ -318,7 +337,7 @@ impl Evaluator<'_> {
         row.timer = ends.chain(moment.next_change()).chain(row.segments_timer).min();
 
         let ties = context.ties(view, folded)?;
-        let own_cause = before.cause(&row, self.at, self.history_ms);
+        let own_cause = before.cause(&row, has_opt_out_copy(folded), self.at, self.history_ms);
         let cause = match own_cause {
             MembershipCause::Rebuild => {
                 self.accounts.news_of(&ties.all)?.unwrap_or(MembershipCause::Rebuild)

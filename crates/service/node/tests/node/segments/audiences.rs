@@ -21,6 +21,31 @@ pub(super) fn tier(user: &str, tier: &str) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_copy_of_an_opt_out_is_news_although_it_is_not_counted() {
+    let mut shop = Shop::new().await;
+    let address = json!({"email": "home@example.com"});
+    for (user, tier) in [("Ada", "gold"), ("Bob", "tin")] {
+        let traits = json!({"firstName": user, "tier": tier, "email": address["email"]});
+        shop.send(&[identify(user, traits), consent(user)]).await;
+    }
+    let refuses = json!({"all": [{"trait": "tier", "is": "tin"}, {"not": {"consent": "mail"}}]});
+    for (when, trigger, told) in [
+        (json!({"trait": "tier", "is": "gold"}), json!({"purpose": "mail"}), "audience exited!"),
+        (refuses, json!({}), "entered!"),
+    ] {
+        shop.send(&[consent("Ada"), consent("Bob")]).await;
+        shop.put("gold", json!({"when": when, "trigger": trigger})).await.unwrap();
+        shop.told().await;
+        let mut opt_out = refusal("mailer");
+        opt_out["anonymousId"] = opt_out["userId"].take();
+        opt_out["context"] = json!({"channel": "email", "traits": address});
+        shop.send(&[opt_out]).await;
+        assert_eq!(shop.told().await, told);
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_member_enters_by_a_grant_and_exits_by_a_refusal() {
     let mut shop = Shop::new().await;
     shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();

@@ -190,10 +190,10 @@ async fn a_claimed_browser_neither_outlives_nor_lifts_a_refusal() {
     for _ in 0..2 {
         assert_eq!(preferences(&surface, STOREFRONT, "b7").await["consents"][0]["granted"], true);
     }
-    // It is stored under the login, which the browser alone does not reach.
+    // It is stored under the login, and names the browser.
     assert_eq!(state(false).await, 200);
     for _ in 0..2 {
-        assert_eq!(preferences(&surface, STOREFRONT, "b7").await["consents"], json!([]));
+        assert_eq!(preferences(&surface, STOREFRONT, "b7").await["consents"][0]["granted"], false);
         surface.batch(PUBLIC, &[prefers("b7")]).await;
     }
     assert_eq!(state(true).await, 403);
@@ -217,5 +217,21 @@ async fn a_claim_brings_no_grant_that_lifts_a_refusal() {
             let of_ada = surface.strong(TOKEN, &format!("user_id:ada?{query}")).await;
             assert_eq!(of_ada["consents"][0]["granted"], is_proved, "{query}: {of_ada}");
         }
+    }
+}
+
+#[tokio::test]
+async fn the_grant_of_a_page_enters_a_segment_only_with_the_proof_of_its_browser() {
+    let surface = with_ada().await;
+    surface.done("PUT /v1/segments/reachable", json!({"when": {"consent": "ads"}})).await;
+    surface.batch(PUBLIC, &[grants("b7")]).await;
+    for is_proved in [false, true] {
+        surface.batch(PUBLIC, &[login("b7", "ada", is_proved)]).await;
+        let members = surface.get("/v1/segments/reachable/members?consistency=strong").await.json();
+        assert_eq!(
+            members["members"].as_array().unwrap().len(),
+            usize::from(is_proved),
+            "{members}"
+        );
     }
 }

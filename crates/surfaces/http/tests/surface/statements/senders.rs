@@ -1,12 +1,13 @@
 //! An opt-out holds from any sender, and an unproved grant binds only its browser.
 
+use acquaint_http::Options;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
 use super::{DAY, PUBLIC, ago, decision, with};
-use crate::{BASIC, Surface, TOKEN};
+use crate::{BASIC, KEYS, Surface, TOKEN};
 
 const ANN: &str = "user_id:ann";
 
@@ -72,6 +73,18 @@ async fn a_page_grants_nothing_for_a_customer_who_was_never_asked() {
     for browser in ["a", "b", "d"] {
         assert_eq!(surface.granted(&format!("anonymous_id:{browser}")).await, true, "{browser}");
     }
+}
+
+#[tokio::test]
+async fn trusted_pages_grant_but_lift_no_opt_out_of_a_server() {
+    let keys = KEYS.replacen("\"shop\"", "\"shop\"\ntrust_pages = true", 1);
+    let surface = Surface::with(&keys, Options::default()).await;
+    let pages = [banner(false, 9, Some("ann"), "a"), banner(true, 8, Some("ann"), "b")];
+    surface.batch(PUBLIC, &pages).await;
+    assert_eq!(surface.granted(ANN).await, true);
+    surface.batch(BASIC, &[banner(false, 7, Some("ann"), "a")]).await;
+    surface.batch(PUBLIC, &[banner(true, 6, Some("ann"), "a")]).await;
+    assert_eq!(surface.granted(ANN).await, false);
 }
 
 #[tokio::test]
