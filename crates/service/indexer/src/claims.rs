@@ -2,11 +2,12 @@
 //!
 //! The index has them, because a proof or the trust of a workspace can change without its document.
 
-use acquaint_api::search::{CustomerMatch, Highlight, SearchBody};
+use acquaint_api::search::{CustomerMatch, SearchBody};
 use acquaint_error::Error;
-use acquaint_identity::{IdentifierId, Lookup};
+use acquaint_identity::{IdentifierId, Lookup, Member, ProfileView};
 use acquaint_profile::ProfileId;
 use acquaint_query::ReadContext;
+use acquaint_query::render::profile_id;
 
 const LEFT_OUT: &str =
     "customers whom only a page connects with this identifier are left out: it is not proved";
@@ -22,16 +23,25 @@ pub(crate) fn remove_claims(
     }
     let total = found.total;
     for mut customer in std::mem::take(&mut found.customers) {
-        let claimed = claimed_keys(context, &customer)?;
-        let is_claimed = |highlight: &Highlight| {
-            let text = String::from_iter(highlight.fragments.iter().map(|one| one.text.as_str()));
-            let namespace = highlight.field.trim_start_matches("traits.");
-            claimed.iter().any(|key| key.eq_ignore_ascii_case(&format!("{namespace}:{text}")))
-        };
-        if !context.disclosure().follows_claims() && customer.highlights.iter().any(is_claimed) {
-            found.total = found.total.saturating_sub(1);
+        let Some(view) = profile_of(context, &customer)? else {
+            found.customers.push(customer);
             continue;
+        };
+        let claimed = context.claimed_members(&view)?;
+        if !context.disclosure().follows_claims() {
+            let is_found = |member: &Member| is_found_by(context, &customer, member);
+            if claimed.iter().copied().any(is_found) {
+                found.total = found.total.saturating_sub(1);
+                continue;
+            }
+            // The id of the whole profile can be that of a login that has only claimed the address.
+            let by = view.members.iter().find(|one| !claimed.is_empty() && is_found(one));
+            if let Some(member) = by {
+                let id = context.subject_at(member.vertex, view.clone())?.view.canonical;
+                customer.id = profile_id(id);
+            }
         }
+        let claimed = Vec::from_iter(claimed.iter().flat_map(|member| keys(context, member)));
         customer.identifiers.retain(|key| !claimed.contains(key));
         found.customers.push(customer);
     }
@@ -43,18 +53,32 @@ pub(crate) fn remove_claims(
     Ok(())
 }
 
-/// The claimed identifiers of a customer as `namespace:value`, in each form that the index uses.
-fn claimed_keys(context: &ReadContext<'_>, customer: &CustomerMatch) -> Result<Vec<String>, Error> {
-    let Ok(id) = customer.id.parse::<ProfileId>() else { return Ok(Vec::new()) };
+/// The whole profile of a result.
+fn profile_of(
+    context: &ReadContext<'_>,
+    customer: &CustomerMatch,
+) -> Result<Option<ProfileView>, Error> {
+    let Ok(id) = customer.id.parse::<ProfileId>() else { return Ok(None) };
     // After a merge, the index can still have the earlier id.
     let vertex = context.resolve(|resolver| resolver.resolve(IdentifierId(id.0.0)))?;
     let found = vertex.map(|vertex| context.resolve(|resolver| resolver.lookup(vertex)));
-    let Some(Lookup::Profile(view)) = found.transpose()? else { return Ok(Vec::new()) };
-    let mut keys = Vec::new();
-    for member in context.claimed_members(&view)? {
-        let namespace = context.namespace(member.rank.0);
-        let values = member.identifiers.iter().map(|one| &one.canonical).chain([&member.key]);
-        keys.extend(values.map(|value| format!("{namespace}:{value}")));
-    }
-    Ok(keys)
+    let Some(Lookup::Profile(view)) = found.transpose()? else { return Ok(None) };
+    Ok(Some(view))
+}
+
+/// Whether the query matches an identifier of this member.
+fn is_found_by(context: &ReadContext<'_>, customer: &CustomerMatch, member: &Member) -> bool {
+    let keys = keys(context, member);
+    customer.highlights.iter().any(|highlight| {
+        let text = String::from_iter(highlight.fragments.iter().map(|one| one.text.as_str()));
+        let namespace = highlight.field.trim_start_matches("traits.");
+        keys.iter().any(|key| key.eq_ignore_ascii_case(&format!("{namespace}:{text}")))
+    })
+}
+
+/// The identifiers of a member as `namespace:value`, in each form that the index uses.
+fn keys(context: &ReadContext<'_>, member: &Member) -> Vec<String> {
+    let namespace = context.namespace(member.rank.0);
+    let values = member.identifiers.iter().map(|one| &one.canonical).chain([&member.key]);
+    values.map(|value| format!("{namespace}:{value}")).collect()
 }

@@ -177,6 +177,8 @@ async fn a_login_gains_no_order_by_claiming_the_address_of_a_guest() {
         assert_eq!((&of_guest["id"], &of_guest["claims"]), (&guest, &json!([own["id"]])));
         assert!(!of_guest.to_string().contains("Own Event"), "{of_guest}");
         surface.assert_order(guest.as_str().unwrap(), "", true).await;
+        let found = surface.get("/v1/search?q=guest@example.org&consistency=strong").await.json();
+        assert_eq!(found["customers"][0]["id"], guest, "{found}");
         let preferences = surface.strong(READER, &format!("{GUEST}/preferences?")).await;
         assert_eq!(preferences.get("id"), None, "the feed does not name this id");
 
