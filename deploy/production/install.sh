@@ -6,10 +6,11 @@
 set -eu
 
 cd "$(dirname "$0")"
-# The host expands these variables.
+# The host expands these variables. As root, tar restores the modes of the archive, so the files get
+# a folder inside the private one. With `o`, they belong to the user who unpacks them.
 # shellcheck disable=SC2016
 remote='folder="$(mktemp -d)" && trap "rm -rf \"$folder\"" EXIT &&
-    tar -xf - -C "$folder" && sh "$folder/install.sh"'
+    mkdir "$folder/node" && tar -xof - -C "$folder/node" && sh "$folder/node/install.sh"'
 
 while read -r name host; do
     echo "installing $name on $host"

@@ -4,6 +4,7 @@ A host is a loopback address and a folder, to which the paths of the system are 
 in for ssh, systemd and the commands that need root.
 """
 
+import os
 import re
 import sys
 import unittest
@@ -105,6 +106,20 @@ class Page(Shell):
         self.sh("sh cluster/install.sh")
         self.assertIn("already belongs to one", self.admin(init, 1))
         self.assertIn("--member https://<member>", self.admin("acquaint cluster status", 1))
+
+    def test_no_other_user_of_a_host_can_read_the_unpacked_secrets(self) -> None:
+        self.set_up(f"acquaint cluster setup --backup file:///mnt/backup {' '.join(NODES.values())}")
+        report = 'cd "$(dirname "$0")"; stat -c "%a %u" "$TMPDIR"/* token'
+        for name in NODES:
+            folder = self.work / "cluster/nodes" / name
+            (folder / "install.sh").write_text(report)
+            folder.chmod(0o755)
+            if os.geteuid() == 0:
+                os.chown(folder / "token", 1000, 1000)
+        printed = self.sh('mkdir unpacked; TMPDIR="$PWD/unpacked" sh cluster/install.sh')
+        private = [f"700 {os.geteuid()}", f"600 {os.geteuid()}"]
+        self.assertEqual(re.findall(r"^\d+ \d+$", printed, re.MULTILINE), private * len(NODES))
+        self.assertEqual(self.sh("ls unpacked"), "")
 
     def test_the_installation_replaces_nothing(self) -> None:
         hosts = " ".join(NODES.values())

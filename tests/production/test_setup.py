@@ -32,6 +32,26 @@ class Setup(Shell):
                 self.assertEqual(file.stat().st_mode & 0o777, 0o600, file)
             self.assertEqual(self.text("one/authority/ca.key") in text, file.name == "ca.key")
 
+    def test_variables_that_systemd_would_log_are_refused(self) -> None:
+        command = f"{SETUP} {HOSTS} --backup s3://b/p --environment s3"
+        for text, expected in [
+            ("A=1\nexport KEY=hunter2\n", "line 2 of the file of --environment begins with `export`"),
+            ("\ufeffKEY=hunter2\n", "line 1 of the file of --environment begins with a byte order"),
+            ("set KEY=hunter2\n", "is not NAME=value"),
+            ("$env:KEY=hunter2\n", "is not NAME=value"),
+            ("1KEY=hunter2\n", "is not NAME=value"),
+            ("=hunter2\n", "is not NAME=value"),
+            ("KEY: hunter2\n", "is not NAME=value"),
+        ]:
+            with self.subTest(text):
+                (self.work / "s3").write_text(text, "utf-8")
+                printed = self.sh(command, 2)
+                self.assertIn(expected, printed)
+                self.assertNotIn("hunter2", printed)
+                self.assertFalse((self.work / "cluster").exists())
+        (self.work / "s3").write_bytes(b"# S3\r\n\r\n; keys\r\n  KEY_2 = 'a=b'\r\nexport=\r\n")
+        self.sh(command)
+
     def test_an_existing_directory_stays_as_it_is(self) -> None:
         self.sh("mkdir cluster; echo mine >cluster/token")
         self.assertIn("cannot create cluster: it exists", self.sh(f"{SETUP} {HOSTS} {BACKUP}", 1))

@@ -4,6 +4,7 @@
 //! - It checks all arguments before it writes, and never writes into an existing directory.
 
 mod backup;
+mod environment;
 mod files;
 mod hosts;
 
@@ -79,6 +80,9 @@ pub(super) fn setup(arguments: Setup) -> anyhow::Result<Exit> {
     );
     let read = |path| fs::read_to_string(&path).with_context(|| format!("cannot read {path}"));
     let environment = environment.map(read).transpose()?;
+    if let Some(text) = &environment {
+        environment::check(text).map_err(|reason| refused(&reason))?;
+    }
     let absolute = std::path::absolute(&dir).with_context(|| format!("cannot create {dir}"))?;
     let absolute = absolute.to_str().ok_or_else(|| refused("the path of --dir is not UTF-8"))?;
     let cluster = Cluster { nodes, aliases, port, peer_port, backup, environment, workspace };
