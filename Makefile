@@ -277,7 +277,7 @@ release: $(if $(GIVEN),,compilers)
 		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" "$(DIST)"
 
 # The commit of the latest release, and its program.
-RELEASE ?= 50c32ef0
+RELEASE ?= 3b70177d
 RELEASED ?= $(CARGO_TARGET_DIR)/releases/$(RELEASE)/acquaint
 
 .PHONY: released

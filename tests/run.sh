@@ -296,6 +296,7 @@ if has_long_runs; then
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part annotation sh tests/annotation/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
+    part upgrade-fourth make upgrade RELEASE=50c32ef0
     part upgrade-third make upgrade RELEASE=9af08902
     part upgrade-format-1 make upgrade RELEASE=e4eb9d30
     part upgrade-first make upgrade-first

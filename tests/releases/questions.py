@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+import customer_tokens
 import subjects
 from answers import CLOCK, derived, gone, question
 from history import PROOF_OF_ADA, to_erase
@@ -90,6 +91,7 @@ def questions(issued: Json) -> Iterator[Json]:
     yield from merges(issued)
     yield from writes(issued)
     yield from subjects.writes()
+    yield from customer_tokens.questions(issued["customer tokens"])
 
 
 def experience(issued: Json) -> Iterator[Json]:

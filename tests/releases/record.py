@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import backup
+import customer_tokens
 import history
 import layout
 import model
@@ -97,6 +98,10 @@ def record(program: Path, folder: Path, sample: Path) -> None:
     pack(folder, files, sample)
     archive(folder, [backup.FOLDER, backup.KEY], sample / "backup.tar.gz")
 
+    # On a copy of its own, because a replay has no audit record of the exchange.
+    with unpacked(program, sample) as node, node.running(CLOCK):
+        node.settle()
+        issued["customer tokens"] = customer_tokens.issue(node)
     with unpacked(program, sample) as node, node.running(CLOCK):
         node.settle()
         (sample / "surface.txt").write_text("".join(f"{name}\n" for name in surface.names(node)))

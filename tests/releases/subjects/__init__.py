@@ -13,10 +13,30 @@ from collections.abc import Iterator
 
 from node import Json, Node
 
-from subjects import accounts, annotator, computed, connectors, trait_rules, undone_import
+from subjects import (
+    accounts,
+    annotator,
+    computed,
+    connectors,
+    list_snapshot,
+    opt_outs,
+    steps,
+    trait_rules,
+    undone_import,
+)
 
 APPLIED, UNAPPLIED = NAMES = ["north", "south"]
-MODULES = [accounts, annotator, computed, connectors, trait_rules, undone_import]
+MODULES = [
+    accounts,
+    annotator,
+    computed,
+    connectors,
+    list_snapshot,
+    opt_outs,
+    steps,
+    trait_rules,
+    undone_import,
+]
 EXPORTED = [word for module in MODULES for word in module.EXPORTED]
 
 
