@@ -12,6 +12,7 @@
 mod claims;
 mod directory;
 mod document;
+mod erased;
 mod error;
 mod feeding;
 mod indexer;

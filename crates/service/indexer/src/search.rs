@@ -21,6 +21,7 @@ use tokio::sync::{Notify, watch};
 
 use crate::claims::remove_claims;
 use crate::directory;
+use crate::erased::remove_erased;
 use crate::error::index_error;
 use crate::metrics::Metrics;
 use crate::queue::Queue;
@@ -109,10 +110,9 @@ impl Search {
                 search.queued.notify_one();
             }
             let mut found = found.map_err(index_error)?;
-            remove_claims(
-                &ReadContext::new(&search.local, &searched, disclosure, None)?,
-                &mut found,
-            )?;
+            let context = ReadContext::new(&search.local, &searched, disclosure, None)?;
+            remove_erased(&search.local, &context, &mut found)?;
+            remove_claims(&context, &mut found)?;
             if let Some(trail) = trail {
                 let ids = found.customers.iter().map(|customer| customer.id.clone());
                 ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));

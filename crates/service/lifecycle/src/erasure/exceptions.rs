@@ -21,7 +21,7 @@ const NO_TEXTS: &str = "Texts that others wrote are not searched: messages and f
 const OF_OPERATORS: &str = "Texts that operators wrote are not searched: facts about other customers, blocked values in identity rules, and conditions of segments.";
 const SEARCHED: &str = "The properties and texts of other messages are searched only for the email addresses and phone numbers that the request names or a server has sent. Names, postal addresses and logins in them are not found.";
 const REFUSALS: &str = "Keyed hashes of refused purposes are kept, if there are any, so that a grant of unknown age does not lift a refusal.";
-const LAGGING: &str = "A node that is cut off, or whose search index is far behind, shows the person until it has caught up.";
+const LAGGING: &str = "A node that is cut off shows the person for up to a minute, and later only to reads that accept older data. A search index that is far behind counts the person until it has caught up.";
 
 const UNCOUNTED_TEXTS: &str = "This preview does not count the messages that have the person only among their properties or in a text. The erasure removes those of a guest, and takes the address out of the others.";
 const UNCOUNTED_REVOKED: &str = "This preview has read only a part of the revoked messages. The erasure reads all, and its receipt counts them.";

@@ -5,12 +5,16 @@ use std::sync::Arc;
 
 use acquaint_access::Disclosure;
 use acquaint_api::cluster::Consistency;
+use acquaint_api::erasure::ErasureRequest;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_audit::AuditWriter;
+use acquaint_consensus::TokioRuntime;
 use acquaint_error::Error;
+use acquaint_lifecycle::Eraser;
 use acquaint_node::Node;
 use acquaint_query::ReadContext;
-use acquaint_replica::ReadGuarantee;
+use acquaint_replica::{ReadGuarantee, RunningWorker};
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open, until};
@@ -217,5 +221,34 @@ async fn an_index_that_fails_every_update_is_built_again() {
     ingest(&node, &[identify("2", "u-2", &json!({"name": "Robert Vale"}))]).await;
     until("the replacement of the index", || !old.exists()).await;
     assert_eq!(names(&node, "vale").await, ["Mira Vale", "Robert Vale"]);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_index_that_is_behind_shows_no_erased_person() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 1).await;
+    let person = |user| identify(user, user, &json!({"firstName": user, "lastName": "Byron"}));
+    ingest(&node, &["ada", "bob"].map(person)).await;
+    assert_eq!(search(&node, "Byron").await.unwrap().total, 2);
+    // The index stays as it is.
+    node.stop_workers().await;
+    let counters = node.local.counters();
+    let audit = RunningWorker::<TokioRuntime>::start(AuditWriter::new(&node.audit), counters);
+    let eraser = RunningWorker::<TokioRuntime>::start(Eraser::new(&node.lifecycle), counters);
+    let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
+    node.lifecycle.erase(&caller(&node), "e", &request).await.unwrap();
+    let request = SearchRequest { query: "Byron".to_owned(), ..SearchRequest::default() };
+    let mut found = 2;
+    for _ in 0..600 {
+        found = node.search.search(&caller(&node), request.clone()).await.unwrap().customers.len();
+        if found < 2 {
+            break;
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
+    assert_eq!(found, 1);
+    eraser.stop().await;
+    audit.stop().await;
     node.shutdown().await;
 }
