@@ -170,6 +170,8 @@ fn a_refusal_is_read_or_asked_and_doubt_grants_nothing() {
             "{table}"
         );
     }
+    let general = effect("Email,Do not contact\na@b.example,yes", &[]);
+    assert_eq!(general["consents"]["marketing"]["refused"], 1);
     let named = Settings { name: "unsubscribes.csv".into(), ..proposing() };
     assert_eq!(open("Email\na@b.example", &named).questions().len(), 1);
 }

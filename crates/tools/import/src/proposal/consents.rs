@@ -2,6 +2,8 @@
 //!
 //! A column that looks like a consent and gets no such target has a warning.
 
+use acquaint_profile::MARKETING;
+
 use super::question::{Question, constant, map, translation};
 use super::sample::{Column, FEW, is_date};
 use super::statuses::unknown_question;
@@ -14,7 +16,7 @@ use crate::warnings::excerpt;
 /// The purpose of a subscription that names none.
 pub(crate) const MAILING: &str = "email_marketing";
 /// The purposes that `Do not contact` refuses, beside those of the file.
-const CHANNELS: [&str; 3] = [MAILING, "sms_marketing", "phone_marketing"];
+const CHANNELS: [&str; 4] = [MAILING, "sms_marketing", "phone_marketing", MARKETING];
 
 impl<'a> Planner<'a> {
     /// Maps consents, then opt-outs, then times: each can take its purpose from those before it.
