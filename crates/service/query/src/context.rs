@@ -29,7 +29,7 @@ use acquaint_telemetry::Trace;
 use serde::Serialize;
 
 use crate::accounts::dependencies::Dependencies;
-use crate::addressee::narrowed::{Linked, Narrowed};
+use crate::addressee::linked::{Linked, Narrowed};
 use crate::fold::extent::{Part, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};

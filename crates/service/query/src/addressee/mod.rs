@@ -13,8 +13,9 @@ mod confined;
 mod consents;
 mod holders;
 mod link;
+pub(crate) mod linked;
 mod listing;
-pub(crate) mod narrowed;
+mod narrowed;
 mod reach;
 
 use std::sync::Arc;

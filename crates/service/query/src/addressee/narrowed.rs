@@ -5,41 +5,14 @@
 //!   its earlier grant for that purpose instead.
 //! - It gets its own decisions, also those that it has sent with the customer's login.
 
-use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, ProfileView};
 use acquaint_profile::rollup::{Consent, Consents};
 use acquaint_profile::{Monoid, Timestamp};
 
+use super::linked::{Linked, Narrowed};
 use super::{Claimants, Reach};
 use crate::{ReadContext, certain, is_complete};
-
-/// The link of a key in one read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Linked {
-    pub(crate) link: KeyLink,
-    /// Whether the view differs from the whole profile.
-    pub(crate) is_narrowed: bool,
-}
-
-/// The state of a read about a part of a profile.
-pub(crate) struct Narrowed {
-    /// The number of its members. In a batch, a whole profile can have the same root.
-    members: usize,
-    is_own_only: bool,
-    /// Whether the feed names its id.
-    is_in_feed: bool,
-    claims: Claimants,
-    /// The consents of the whole profile.
-    consents: Consents,
-    /// The opt-outs among them that are in force.
-    opt_outs: Consents,
-    /// The decisions of a browser alone that are stored with the customer.
-    of_browser: Consents,
-    shows_opt_outs: bool,
-    /// Whether no grant counts, because an opt-out could be missing.
-    voids_all_grants: bool,
-}
 
 impl ReadContext<'_> {
     /// The part of a whole profile that the caller may reach through a vertex.

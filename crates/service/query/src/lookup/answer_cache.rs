@@ -31,7 +31,7 @@ use quick_cache::sync::Cache;
 use super::packed_json::PackedJson;
 use super::{Form, Rendered};
 use crate::accounts::dependencies::Dependencies;
-use crate::addressee::narrowed::Linked;
+use crate::addressee::linked::Linked;
 use crate::options::LookupOptions;
 
 /// The size of an entry without its content: key, footprint, and a share of the cache's tables.
