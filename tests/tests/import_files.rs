@@ -121,8 +121,8 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
 async fn an_opt_out_holds_with_only_a_day_and_by_a_number_of_the_country_of_its_row() {
     let server = Server::start(&ServerOptions::default()).await;
     let grants = "Email,Phone,Country,Accepts Email Marketing,Accepts SMS Marketing,Updated\n\
-                  ann@example.com,07400 123456,GB,yes,yes,2025-03-01T09:00:00Z\n\
-                  bob@example.com,,GB,yes,yes,2025-03-02T09:00:00Z\n";
+                  ann@example.com,07400 123456,GB,yes,yes,2025-03-01T20:00:00-08:00\n\
+                  bob@example.com,,GB,yes,yes,2025-03-02T09:00:00-08:00\n";
     import_text(&server, "grants.csv", grants);
     let days = "Email,Unsubscribed at\nann@example.com,2025-03-01\nbob@example.com,2025-03-01\n";
     import_text(&server, "days.csv", days);

@@ -129,6 +129,10 @@ pub fn parse_message(text: &[u8]) -> Result<ReadJson, Rejection> {
 }
 
 impl Message {
+    /// The member of the context with the time that an event has if it is an opt-out, by which an
+    /// import states the end of a day. It is not stored.
+    pub const OPT_OUT_TIME: &str = "optOutTimestamp";
+
     /// The detail of the rejection of a message that names no customer.
     pub const WITHOUT_IDENTIFIER: &str =
         "missing identifier: a message requires `userId` or `anonymousId`";

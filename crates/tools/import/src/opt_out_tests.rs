@@ -43,6 +43,31 @@ fn an_opt_out_counts_at_the_last_moment_that_its_time_can_mean() {
 }
 
 #[test]
+fn without_a_zone_an_opt_out_counts_when_its_day_has_ended_everywhere() {
+    let end = "2025-06-02T11:59:59.999Z";
+    for table in OPT_OUTS {
+        let file = answered(&table.replace("WHEN", "2025-06-01"), &[]);
+        assert!(file.flags().contains(&("--timezone", "unknown".to_owned())), "{table}");
+        assert_eq!(messages(file).pop().unwrap()["timestamp"], end, "{table}");
+    }
+    // An alias of the workspace can make an opt-out of this event.
+    let found = messages(answered("userId,event,timestamp\nann,Left List,2025-06-01", &[]));
+    assert_eq!(found[0]["timestamp"], "2025-06-01T00:00:00Z");
+    assert_eq!(found[0]["context"]["optOutTimestamp"], end);
+}
+
+#[test]
+fn a_grant_in_an_unknown_zone_is_doubtful() {
+    let mut settings = proposing();
+    settings.answer(&("--timezone", "unknown".to_owned())).unwrap();
+    for column in ["Updated", "Consent updated"] {
+        let table = format!("Email,Newsletter,{column}\na@example.com,yes,2025-06-01 14:30");
+        let grant = messages(open(&table, &settings)).pop().unwrap();
+        assert_eq!(grant["context"]["undated"], true, "{column}");
+    }
+}
+
+#[test]
 fn the_rest_of_a_row_counts_at_the_start_of_its_day() {
     let start = "2025-05-31T22:00:00Z";
     let found = in_berlin("Email,Newsletter,SMS opt-in,Updated\na@example.com,yes,no,2025-06-01");

@@ -82,7 +82,7 @@ impl File {
             Decimal::Comma => ",".to_owned(),
         });
         add("--decimal", decimal);
-        add("--timezone", dates.zone.as_ref().and_then(|zone| zone.iana_name()).map(str::to_owned));
+        add("--timezone", dates.zone_name().map(str::to_owned));
         add("--date-order", dates.order.map(|order| order.name().to_owned()));
         let formats = &proposal.formats;
         for (name, choice, words) in [

@@ -119,6 +119,9 @@ impl Normalizer<'_> {
         if let (MessageKind::Track, Some(id)) = (message.kind, message.group_id) {
             message.context.entry(ACCOUNT_IN_CONTEXT).or_insert(id.into());
         }
+        if !is_recorded {
+            message.context.remove(Message::OPT_OUT_TIME);
+        }
         let annotation = message.context.remove(Recorded::ANNOTATION);
         let mut interaction = Interaction {
             message_id,

@@ -68,7 +68,10 @@ pub(crate) fn resolve(
         time
     };
     let sent = read(&message.sent_at);
-    let given = read(&message.timestamp);
+    let mut given = read(&message.timestamp);
+    if consents.has_refusal && !consents.has_grant {
+        given = given.map(|given| given.max(opt_out_time(message, aliases).unwrap_or(given)));
+    }
     let original = read(&message.original_timestamp);
     let stated = given.or(original);
     // Even an original time that cannot be read shows that the other one is corrected.
@@ -99,6 +102,12 @@ pub(crate) fn resolve(
     };
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && (!is_certain || is_undated(message)));
     Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
+}
+
+/// The last moment that the time of an imported row can mean, if its event is an opt-out.
+fn opt_out_time(message: &Message, aliases: &Aliases) -> Option<Timestamp> {
+    let time = readable(message.context.get(Message::OPT_OUT_TIME)?.as_str()?)?;
+    aliases.is_opt_out(message.event.as_deref()?).then_some(time)
 }
 
 /// The time of a consent whose `timestamp` is a day such as `2026-01-31`.
@@ -220,6 +229,17 @@ mod tests {
         check(on("2026-01-10", false), "2026-01-11T11:59:59.999Z", Flags::NONE);
         check(on("2026-01-31", false), RECEIVED, Flags::NONE);
         check(on("2026-01-10", true), "2026-01-10T00:00:00.000Z", Flags::TIME_DOUBTFUL);
+    }
+
+    #[test]
+    fn only_an_opt_out_has_the_later_time_of_its_row() {
+        let (start, end) = ("2026-01-10T00:00:00.000Z", "2026-01-10T23:59:59.999Z");
+        for (event, expected) in [("Unsubscribed", end), ("Signed In", start)] {
+            let context = json!({"optOutTimestamp": end});
+            let row =
+                json!({"type": "track", "event": event, "timestamp": start, "context": context});
+            check(row, expected, Flags::NONE);
+        }
     }
 
     #[test]

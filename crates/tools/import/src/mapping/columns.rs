@@ -2,9 +2,11 @@
 
 use acquaint_profile::readable::counted;
 use csv::StringRecord;
+use jiff::tz::TimeZone;
 use serde_json::Value;
 
 use super::column_names::member;
+use super::consents::has_grant;
 use super::csv_target::Target;
 use super::draft::{Draft, object};
 use super::formats::Formats;
@@ -134,6 +136,11 @@ impl Columns {
         }
         self.complete_phones(&mut draft, record)?;
         let message = &mut draft.message;
+        // A grant in a guessed zone can be earlier than an opt-out that it seems to follow.
+        if self.formats.dates.zone.as_ref().is_some_and(TimeZone::is_unknown) && has_grant(message)
+        {
+            object(message, "context")?.insert("undated".to_owned(), true.into());
+        }
         if let Some(code) = currency {
             let stated = object(message, "properties")?.entry("currency").or_insert(code.into());
             if !stated.as_str().is_some_and(|stated| stated.eq_ignore_ascii_case(code)) {

@@ -6,6 +6,7 @@
 //!   time of a grant: a later grant would then outrank it.
 //! - An opt-out with only a day counts at its end, and a grant at its start.
 
+use acquaint_api::tracking::Message;
 use acquaint_profile::FactEvent;
 use acquaint_profile::reading::Aliases;
 use serde_json::{Value, json};
@@ -16,6 +17,10 @@ use super::words::WORDS;
 
 /// The member of a draft with the times of its opt-outs; `null` for one without a time.
 const OPT_OUTS: &str = "optout_time";
+
+/// The events of the kinds of tables, beside those of facts. No alias makes opt-outs of them.
+const OWN_EVENTS: [&str; 5] =
+    ["Ticket Opened", "Ticket Solved", "Subscription Started", "Chat Message", "Email Sent"];
 
 /// The meaning of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,9 +82,18 @@ pub(crate) fn is_opt_out_event(message: &Members) -> bool {
 
 /// The purposes that the columns of a row refuse.
 pub(crate) fn refused(message: &Members) -> impl Iterator<Item = &String> {
+    stated(message).filter(|(_, granted)| **granted == false).map(|(purpose, _)| purpose)
+}
+
+/// Whether a column of a row grants a consent, or its event does.
+pub(super) fn has_grant(message: &Members) -> bool {
+    stated(message).any(|(_, granted)| *granted == true)
+        || message.get("properties").is_some_and(|all| all["granted"] == true)
+}
+
+fn stated(message: &Members) -> impl Iterator<Item = (&String, &Value)> {
     let all = message.get("context").map(|all| &all["consent"]["categoryPreferences"]);
-    let all = all.and_then(Value::as_object).into_iter().flatten();
-    all.filter(|(_, granted)| **granted == false).map(|(purpose, _)| purpose)
+    all.and_then(Value::as_object).into_iter().flatten()
 }
 
 /// Lets the opt-outs of a row count at the last moment that their time can mean.
@@ -97,6 +111,14 @@ pub(crate) fn delay_opt_outs(draft: &mut Draft) {
         draft.stands_for.get_or_insert_with(|| draft.message.clone());
         draft.message.insert("timestamp".to_owned(), time);
         return;
+    }
+    let event = draft.message.get("event").and_then(Value::as_str);
+    // Only the node knows whether an alias makes an opt-out of another event.
+    if event.is_some_and(|event| FactEvent::of(event).is_none() && !OWN_EVENTS.contains(&event)) {
+        draft.stands_for.get_or_insert_with(|| draft.message.clone());
+        if let Ok(context) = object(&mut draft.message, "context") {
+            context.insert(Message::OPT_OUT_TIME.to_owned(), time.clone());
+        }
     }
     // The traits, the grants and the order of the row stay at the start.
     for purpose in Vec::from_iter(refused(&draft.message).cloned()) {

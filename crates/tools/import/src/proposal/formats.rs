@@ -221,10 +221,18 @@ impl<'a> Planner<'a> {
             return false;
         }
         let advice = if is_harmless { "; undo this import before one in another zone" } else { "" };
+        let has_opt_outs = columns.iter().any(|(_, _, target)| self.dates_opt_out(target));
+        let advice = match has_opt_outs {
+            true => "; an opt-out counts when its day has ended in every zone",
+            false => advice,
+        };
         self.warnings.add(&format!(
             "UTC is assumed without --timezone, for example --timezone Europe/Berlin: {reason}{advice}"
         ));
-        self.formats.dates.zone = Some(TimeZone::UTC);
+        // An alias of the workspace can make an opt-out of any event.
+        let may_have_opt_outs = has_opt_outs || matches!(self.kind, Kind::Events | Kind::Mailings);
+        self.formats.dates.zone =
+            Some(if may_have_opt_outs { TimeZone::unknown() } else { TimeZone::UTC });
         columns.iter().any(|(_, _, target)| !target.is_free())
     }
 

@@ -13,6 +13,11 @@ use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
 
 use super::date_spellings::{full_year, plain};
 
+/// The value of `--timezone` for times that are read in UTC, but can be of any zone.
+const UNKNOWN_ZONE: &str = "unknown";
+/// The offset of the zone in which a day ends last.
+const LAST_OFFSET: Offset = Offset::constant(-12);
+
 /// The order of the numbers in dates with the year at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DateOrder {
@@ -65,18 +70,28 @@ impl Dates {
     }
 
     /// The last moment that a text can mean, if that is not its [`time`](Self::time): the end of a
-    /// day without a clock time, or the second pass of a repeated hour.
+    /// day without a clock time, the second pass of a repeated hour, or in an unknown zone
+    /// that moment in the last one.
     pub(crate) fn latest(&self, text: &str) -> Option<String> {
         let zone = self.zone.as_ref().filter(|_| text.parse::<jiff::Timestamp>().is_err())?;
         let (local, None) = self.local_and_offset(text).ok()? else { return None };
         // Spreadsheets and databases write a day as its midnight.
         let is_day = local.time() == Time::midnight();
         let last = if is_day { local.date().at(23, 59, 59, 999_000_000) } else { local };
+        if zone.is_unknown() {
+            return Some(LAST_OFFSET.to_timestamp(last).ok()?.to_string());
+        }
         let moments = zone.to_ambiguous_timestamp(last);
         if !is_day && !matches!(moments.offset(), AmbiguousOffset::Fold { .. }) {
             return None;
         }
         Some(moments.later().ok()?.to_string())
+    }
+
+    /// The value of `--timezone`.
+    pub(crate) fn zone_name(&self) -> Option<&str> {
+        let zone = self.zone.as_ref()?;
+        zone.iana_name().or(zone.is_unknown().then_some(UNKNOWN_ZONE))
     }
 
     fn local_and_offset(&self, text: &str) -> Result<(DateTime, Option<Offset>), String> {
@@ -179,6 +194,9 @@ fn number(text: &str, digits_max: usize) -> Option<i16> {
 pub fn time_zone(name: &str) -> Result<TimeZone, String> {
     if name == "UTC" {
         return Ok(TimeZone::UTC);
+    }
+    if name == UNKNOWN_ZONE {
+        return Ok(TimeZone::unknown());
     }
     let zone = acquaint_profile::readable::time_zone(name);
     zone.ok_or_else(|| "expected UTC or a name such as Europe/Berlin".to_owned())
