@@ -277,7 +277,7 @@ impl<'a> Disclosed<'a> {
 
     /// The value of the member `name`, without identifiers that are not visible.
     pub fn value<'v>(&self, name: &str, value: &'v Value) -> DisclosedValue<'v> {
-        let own = self.own_view.as_ref().map(|own| Cow::Owned(own.value(value)));
+        let own = self.own_view.as_ref().map(|own| Cow::Owned(own.value(name, value)));
         let value = own.unwrap_or(Cow::Borrowed(value));
         DisclosedValue(match &self.redactor {
             None => value,

@@ -18,7 +18,7 @@ use super::known::{KnownIdentifiers, decoded_signs};
 use super::mask;
 
 /// The fewest digits of a phone number in a text.
-const TEXT_DIGITS_MIN: usize = 7;
+pub(super) const TEXT_DIGITS_MIN: usize = 7;
 /// The fewest digits of a number that can be a phone number. Smaller ones are amounts.
 const NUMBER_MIN: u64 = 100_000_000;
 /// Parts of the names of contacts.
@@ -203,7 +203,7 @@ fn is_boundary(c: char) -> bool {
     c.is_whitespace() || ",;:\"()<>[]{}|/?&=#\\".contains(c)
 }
 
-fn is_number_part(c: char) -> bool {
+pub(super) fn is_number_part(c: char) -> bool {
     c.is_ascii_digit() || " \u{a0}-().+/".contains(c)
 }
 
@@ -221,7 +221,7 @@ fn is_date(text: &str) -> bool {
 }
 
 /// Whether a member with this name has an email address or a phone number.
-fn is_contact(name: &str) -> bool {
+pub(super) fn is_contact(name: &str) -> bool {
     let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
     let letters = letters.to_ascii_lowercase();
     CONTACTS.iter().any(|contact| letters.contains(contact))

@@ -114,6 +114,25 @@ async fn no_purpose_shows_internal_text() {
 }
 
 #[tokio::test]
+async fn the_phone_numbers_of_others_are_removed() {
+    let surface = Surface::with(KEYS, Options::default()).await;
+    let own = json!({"type": "identify", "userId": "ada", "traits": {"phone": "+12025550147"}});
+    let text = "Ask +1 202 555 0188 or 07400 123456, not (202) 555-0147, about 2027-001-234 \
+        and parcel 00340434161094042557 of 2027-01-05T10:30:00.123Z";
+    let properties = json!({"text": text, "from": "agent", "order_id": "012-345-6789", "receiver": {"phone": "2025550199"}});
+    surface.batch(BASIC, &[own, track("ada", "Message Sent", properties)]).await;
+    let shown =
+        read(&surface, &token_for(&surface, "user_id:ada").await, "me/timeline").await.json();
+    let message =
+        shown["interactions"].as_array().unwrap().iter().find(|one| one["type"] == "track");
+    let properties = &message.unwrap()["properties"];
+    let expected = text.replace("+1 202 555 0188", "***").replace("07400 123456", "***");
+    assert_eq!(properties["text"], expected);
+    assert_eq!(properties["order_id"], "012-345-6789");
+    assert_eq!(properties["receiver"]["phone"], "***");
+}
+
+#[tokio::test]
 async fn the_context_of_staff_marks_internal_text() {
     let context = read(&desk().await, TOKEN, "user_id:ada/context?budget=8000").await.json();
     let text = context["text"].as_str().unwrap();
