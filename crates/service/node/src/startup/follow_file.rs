@@ -74,10 +74,29 @@ impl Edits<'_> {
         if edited.keys.is_empty() || is_applied {
             return Ok(());
         }
+        edited.keys.iter().try_for_each(|key| self.check_new_purposes(key))?;
         let ids = Vec::from_iter(edited.keys.iter().map(|key| key.id.as_str())).join(", ");
         register(self.node, RegistryCommand::ConfigureAccessKeys(edited)).await?;
         tracing::info!(keys = ids, "applied keys of the configuration");
         Ok(())
+    }
+
+    /// Fails if a token gains a purpose that the policy lacks which a command has set. One that it
+    /// had before passes, so that a later policy keeps no node from starting.
+    fn check_new_purposes(&self, key: &ConfiguredKey) -> Result<(), Error> {
+        let workspace = self.node.local.workspace(key.workspace)?;
+        let configured = self.file.workspaces.iter().find(|one| one.name == workspace.name);
+        // The reader of the file has checked its own policy. A first policy can still follow.
+        if configured.is_none_or(|one| one.privacy.is_some()) || workspace.privacy.version() == 0 {
+            return Ok(());
+        }
+        let known = self.node.local.workspaces().access_keys(key.workspace);
+        let is_new = |purpose: &&String| {
+            !known.iter().any(|(_, row)| row.id == key.id && row.purposes.contains(*purpose))
+        };
+        let mut new = key.secrets.iter().flat_map(|(_, row)| &row.purposes).filter(is_new);
+        new.try_for_each(|purpose| workspace.privacy.check(purpose))
+            .map_err(|reason| Error::Configuration(format!("invalid token `{}`: {reason}", key.id)))
     }
 
     fn edited_keys(&self, workspace: &Workspace) -> Vec<ConfiguredKey> {

@@ -7,7 +7,7 @@ use acquaint_query::LookupOptions;
 use acquaint_storage::command::RegistryCommand;
 use serde_json::json;
 
-use super::support::{caller, ingest, key, open};
+use super::support::{caller, config, ingest, key, open};
 
 async fn set_policy(node: &Node, field: &str) {
     let text = format!("[purpose.desk]\nfields = [\"{field}\"]\n");
@@ -47,6 +47,27 @@ async fn the_next_read_follows_a_new_policy() {
     let json = node.query.lookup(&desk, &key, &options).await.unwrap();
     assert!(!String::from_utf8_lossy(&json).contains("Turin"));
     node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_token_of_the_file_gains_no_purpose_that_the_policy_lacks() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 1).await;
+    set_policy(&node, "traits").await;
+    node.shutdown().await;
+    drop(node);
+    let with_purpose = |purpose: &str| {
+        let token = format!(
+            "name = 'agent'\ntoken = 'token-of-the-agent-desk'\nscopes = ['profiles:read']\n\
+             purposes = ['{purpose}']"
+        );
+        let mut config = config(dir.path(), 1);
+        config.workspaces[0].tokens.push(toml::from_str(&token).unwrap());
+        config
+    };
+    Node::open(with_purpose("desk")).await.unwrap().shutdown().await;
+    let error = Node::open(with_purpose("dsek")).await.err().unwrap().to_string();
+    assert!(error.contains("unknown purpose `dsek`: expected desk"), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
