@@ -129,4 +129,10 @@ pub struct TimelinePage {
     pub withheld: Vec<WithheldBody>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
+    /// Whether the key only claims a customer, so that the response has only its own messages.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_messages_only: bool,
+    /// The ids of up to 32 profiles that only a page connects with this one. They are left out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claims: Vec<String>,
 }

@@ -47,6 +47,12 @@ macro_rules! page {
             pub withheld: Vec<WithheldBody>,
             /// Whether identity work on the customer is pending.
             pub pending: bool,
+            /// Whether the key only claims a customer, and so gives only its own messages.
+            #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+            pub own_messages_only: bool,
+            /// The ids of up to 32 profiles that are left out, because only a page connects them.
+            #[serde(default, skip_serializing_if = "Vec::is_empty")]
+            pub claims: Vec<String>,
         }
     };
 }

@@ -56,6 +56,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         }
     } else {
         let graph = client.graph(&arguments.a, &at).await?;
+        terminal::note_claims(&graph.claims);
         match arguments.json {
             true => terminal::print_json(&graph)?,
             false => terminal::print(&fitted(&graph_text(&graph)))?,

@@ -62,11 +62,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         return Ok(Exit::Success);
     }
     terminal::print(&fitted(&profile_text(&found.profile)))?;
-    for id in &found.assurance.claims {
-        let id = terminal::printable(id);
-        let hint = "only a page connects it with the key; --follow-claims includes it";
-        terminal::print(&format!("left out {id}: {hint}\n"))?;
-    }
+    terminal::note_claims(&found.assurance.claims);
     for id in &found.claimed_by {
         terminal::print(&format!("also claimed, without proof, by {}\n", terminal::printable(id)))?;
     }
@@ -88,6 +84,7 @@ fn print_history(body: &TraitHistoryBody, as_json: bool) -> anyhow::Result<Exit>
     if !body.truncated.is_empty() {
         eprintln!("older values can be missing: {}", body.truncated.join(", "));
     }
+    terminal::note_claims(&body.claims);
     if !body.withheld.is_empty() {
         eprintln!("{}", withheld_text(&body.withheld));
     }

@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use crate::connect::{self, Connection, ReadArguments};
 use crate::exit::{Exit, InvalidArguments};
-use crate::terminal::{print, print_json, printable, withheld_text};
+use crate::terminal::{note_claims, print, print_json, printable, withheld_text};
 
 /// The arguments of a list.
 #[derive(Debug, Args)]
@@ -128,6 +128,7 @@ async fn list<T: Outline + Serialize, P: Into<StoryPage<T>>>(
             break page;
         }
     };
+    note_claims(&last.claims);
     if !last.withheld.is_empty() {
         eprintln!("{}", withheld_text(&last.withheld));
     }

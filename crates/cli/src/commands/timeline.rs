@@ -75,6 +75,9 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         if let Some(older) = page.older.filter(|_| !arguments.all) {
             eprintln!("older interactions were not searched: use --page {older}");
         }
+        if page.next.is_none() || !arguments.all {
+            terminal::note_claims(&page.claims);
+        }
         if !page.withheld.is_empty() && (page.next.is_none() || !arguments.all) {
             eprintln!("{}", withheld_text(&page.withheld));
         }

@@ -18,7 +18,7 @@ pub(crate) use acquaint_profile::readable::{counted, grouped};
 pub(crate) use browser::open_in_browser;
 pub(crate) use durations::ago;
 pub(crate) use interaction_text::{change_line, interaction_text};
-pub(crate) use profile_text::{name_of, profile_text, withheld_text};
+pub(crate) use profile_text::{name_of, note_claims, profile_text, withheld_text};
 pub(crate) use progress::Progress;
 pub(crate) use shell::{program, quoted};
 pub(crate) use stdout::{print, print_json, restrict, restrict_output};

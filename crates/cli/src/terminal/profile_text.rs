@@ -72,6 +72,14 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
     text.finish()
 }
 
+/// Names the profiles that a read has left out, on the standard error.
+pub(crate) fn note_claims(ids: &[String]) {
+    for id in ids {
+        let id = printable(id);
+        eprintln!("left out {id}: only a page connects it with the key; use --follow-claims");
+    }
+}
+
 /// `not shown, or in part: orders (purpose), traits (consent)`
 pub(crate) fn withheld_text(fields: &[WithheldBody]) -> String {
     let fields = fields.iter();

@@ -29,6 +29,7 @@ mod topic;
 
 pub use calendar::Calendar;
 pub use candidates::question;
+pub use facts::claims_text;
 pub use facts::name as customer_name;
 pub use fence::{clean, fence};
 pub use preferences::{effective, is_same_name};

@@ -287,6 +287,8 @@ impl Query {
                 identifiers: render::identifiers(context, &disclosed, &view),
                 withheld: disclosed.withheld(|section| section == Section::Identifiers, false),
                 pending: view.pending,
+                own_messages_only: context.is_own_only(&view),
+                claims: context.claim_ids(&view),
             })
         })
         .await

@@ -109,20 +109,25 @@ pub(crate) fn claimants(ids: &[String]) -> Option<Fact> {
     (!ids.is_empty()).then(|| Fact::new(Section::Customer, text).weighing(500))
 }
 
-/// The profiles that only a page connects with the key, without their ids for the same reason.
+/// The profiles that only a page connects with the key.
 pub(crate) fn claims(assurance: &Assurance) -> Option<Fact> {
-    let text = match assurance.claims.len() {
-        _ if assurance.own_messages_only => {
-            "records may be missing: nothing proves whose key this is; ask the customer to log in"
-                .to_owned()
+    let text = claims_text(assurance.own_messages_only, &assurance.claims)?;
+    Some(Fact::new(Section::Customer, text).weighing(500))
+}
+
+/// The warning to an agent that a read has not followed a claim. It has no ids, which the agent
+/// would read.
+pub fn claims_text(own_messages_only: bool, claims: &[String]) -> Option<String> {
+    let reason = match claims.len() as u64 {
+        _ if own_messages_only => {
+            "nothing proves whose key this is; ask the customer to log in".to_owned()
         }
         0 => return None,
-        count => format!(
-            "records may be missing: only a page connects this customer with {}",
-            counted(count as u64, "other profile")
-        ),
+        count => {
+            format!("only a page connects this customer with {}", counted(count, "other profile"))
+        }
     };
-    Some(Fact::new(Section::Customer, text).weighing(500))
+    Some(format!("records may be missing: {reason}"))
 }
 
 fn seen(profile: &ProfileBody, calendar: &Calendar) -> Option<Fact> {

@@ -20,6 +20,7 @@ use acquaint_api::profiles::ProfileBody;
 use crate::calendar::Calendar;
 
 pub(crate) use accounts::open_matters as open_matters_of_others;
+pub use customer::claims_text;
 pub use customer::name;
 pub(crate) use customer::{claimants, claims, today};
 pub(crate) use fact::{Fact, Found, Origin, Rank};

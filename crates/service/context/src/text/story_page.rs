@@ -24,15 +24,40 @@ pub struct StoryPage<T> {
     pub withheld: Vec<WithheldBody>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
+    /// Whether the key only claims a customer.
+    pub own_messages_only: bool,
+    /// The ids of the profiles that are left out, because only a page connects them.
+    pub claims: Vec<String>,
 }
 
 macro_rules! from {
     ($page:ident, $part:ident, $entry:ident) => {
         impl From<$page> for StoryPage<$entry> {
             fn from(page: $page) -> Self {
-                let $page { id, $part: entries, total, next, truncated, withheld, pending } = page;
+                let $page {
+                    id,
+                    $part: entries,
+                    total,
+                    next,
+                    truncated,
+                    withheld,
+                    pending,
+                    own_messages_only,
+                    claims,
+                } = page;
                 let part = stringify!($part);
-                Self { part, id, entries, total, next, truncated, withheld, pending }
+                Self {
+                    part,
+                    id,
+                    entries,
+                    total,
+                    next,
+                    truncated,
+                    withheld,
+                    pending,
+                    own_messages_only,
+                    claims,
+                }
             }
         }
     };

@@ -12,6 +12,7 @@ use acquaint_profile::{Monoid, Timestamp};
 
 use super::linked::{Linked, Narrowed};
 use super::{Claimants, Reach};
+use crate::render::profile_id;
 use crate::{ReadContext, certain, is_complete};
 
 impl ReadContext<'_> {
@@ -116,6 +117,11 @@ impl ReadContext<'_> {
             self.noted(*id);
         }
         claims
+    }
+
+    /// Their profile ids.
+    pub(crate) fn claim_ids(&self, view: &ProfileView) -> Vec<String> {
+        self.claims_of(view).ids.into_iter().map(profile_id).collect()
     }
 
     /// Applies the opt-outs of the whole profile to the consents of a part, now or at an earlier

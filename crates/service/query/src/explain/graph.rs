@@ -17,6 +17,8 @@ pub(crate) fn graph(context: &ReadContext<'_>, key: &ProfileKey) -> Result<Graph
         id: render::profile_id(view.canonical),
         withheld: disclosed.withheld(in_links, false),
         pending: view.pending,
+        own_messages_only: context.is_own_only(&view),
+        claims: context.claim_ids(&view),
         ..GraphBody::default()
     };
     if !disclosed.shows_links() {

@@ -186,7 +186,7 @@ fn assurance(context: &ReadContext<'_>, view: &ProfileView, link: KeyLink) -> As
     let mut assurance = Assurance::default();
     assurance.link = Some(link);
     assurance.own_messages_only = context.is_own_only(view);
-    assurance.claims = context.claims_of(view).ids.into_iter().map(render::profile_id).collect();
+    assurance.claims = context.claim_ids(view);
     assurance
 }
 

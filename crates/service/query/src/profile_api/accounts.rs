@@ -112,7 +112,8 @@ pub(super) fn links(
     let (page, cursor) = asked.page(links.collect(), limit);
     let links = Vec::from_iter(page.into_iter().map(|(_, link)| link));
     let withheld = disclosed.withheld(|section| section == Section::Groups, false);
-    Ok(Answer { truncated, ..Answer::new("data", &links, Some(cursor), withheld)? })
+    let answer = Answer::new("data", &links, Some(cursor), withheld)?.about(context, &view);
+    Ok(Answer { truncated, ..answer })
 }
 
 fn external(collection: &str, kind: &str, id: &str) -> Value {

@@ -57,7 +57,8 @@ pub(super) fn page(
         Ok(bytes)
     })?;
     let cursor = Cursor::new(next.map(|next| next.to_string()), options.limit);
-    Answer::new("data", &events, Some(cursor), disclosed.withheld(|_| false, true))
+    let answer = Answer::new("data", &events, Some(cursor), disclosed.withheld(|_| false, true))?;
+    Ok(answer.about(context, &view))
 }
 
 fn options(asked: &Parameters) -> Result<TimelineOptions, Error> {
@@ -134,7 +135,8 @@ pub(super) fn metadata(
         "updated_at": updated, "last_message_id": last_message, "last_source_id": last_source,
         "expires_at": null,
     });
-    let mut answer = Answer::new("metadata", &metadata, None, disclosed.withheld(|_| false, true))?;
+    let mut answer = Answer::new("metadata", &metadata, None, disclosed.withheld(|_| false, true))?
+        .about(context, &view);
     answer.content.insert("segment_id", raw(&render::profile_id(view.canonical))?);
     Ok(answer)
 }

@@ -56,7 +56,8 @@ pub(super) fn page(
     let entries =
         entries.map(|((_, id), found)| found.unwrap_or_else(|| entry(&disclosed, id, None)));
     let withheld = disclosed.withheld(|section| section == Section::Identifiers, false);
-    Answer::new("data", &entries.collect::<Value>(), Some(cursor), withheld)
+    let answer = Answer::new("data", &entries.collect::<Value>(), Some(cursor), withheld)?;
+    Ok(answer.about(context, &view))
 }
 
 fn entry(disclosed: &Disclosed<'_>, id: &IdentifierBody, first: Option<&Interaction>) -> Value {

@@ -15,6 +15,7 @@ use acquaint_access::{Action, Caller};
 use acquaint_api::profiles::WithheldBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
+use acquaint_identity::ProfileView;
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -62,6 +63,10 @@ pub struct Answer {
     withheld: Vec<WithheldBody>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     truncated: Vec<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    own_messages_only: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    claims: Vec<String>,
 }
 
 /// The end of a page.
@@ -148,7 +153,23 @@ impl Answer {
         cursor: Option<Cursor>,
         withheld: Vec<WithheldBody>,
     ) -> Result<Self, Error> {
-        Ok(Self { content: [(name, raw(content)?)].into(), cursor, withheld, truncated: vec![] })
+        Ok(Self {
+            content: [(name, raw(content)?)].into(),
+            cursor,
+            withheld,
+            truncated: Vec::new(),
+            own_messages_only: false,
+            claims: Vec::new(),
+        })
+    }
+
+    /// Adds what a view leaves out of its profile.
+    fn about(self, context: &crate::ReadContext<'_>, view: &ProfileView) -> Self {
+        Self {
+            own_messages_only: context.is_own_only(view),
+            claims: context.claim_ids(view),
+            ..self
+        }
     }
 }
 

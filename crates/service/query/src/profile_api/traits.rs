@@ -28,6 +28,9 @@ struct Profile<'a> {
     segments: Option<BTreeSet<String>>,
     withheld: Vec<WithheldBody>,
     truncated: Vec<String>,
+    #[serde(rename = "ownMessagesOnly")]
+    own_messages_only: bool,
+    claims: Vec<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -64,7 +67,8 @@ pub(super) async fn traits(
     ];
     let options = LookupOptions::new(Some(fields.into_iter().flatten()), true, 0)?;
     let json = query.lookup(caller, key, &options).await?;
-    let Profile { mut traits, computed, segments, withheld, truncated } = parsed::body(&json)?;
+    let Profile { mut traits, computed, segments, withheld, truncated, own_messages_only, claims } =
+        parsed::body(&json)?;
     if !included.is_empty() {
         traits = select(&traits, included);
     }
@@ -91,7 +95,7 @@ pub(super) async fn traits(
         let values: BTreeMap<_, _> = page.iter().map(|(name, one)| (name, one.value)).collect();
         Answer::new("traits", &values, Some(cursor), withheld)?
     };
-    Ok(Answer { truncated, ..answer })
+    Ok(Answer { truncated, own_messages_only, claims, ..answer })
 }
 
 fn computed_names(query: &Query, caller: &Caller) -> Result<Vec<String>, Error> {

@@ -132,6 +132,13 @@ impl Serialize for EarlierJson<'_> {
             map.serialize_entry("expiresAt", &expires.to_string())?;
         }
         map.serialize_entry("pending", &profile.view.pending)?;
+        if profile.context.is_own_only(profile.view) {
+            map.serialize_entry("ownMessagesOnly", &true)?;
+        }
+        let claims = profile.context.claim_ids(profile.view);
+        if !claims.is_empty() {
+            map.serialize_entry("claims", &claims)?;
+        }
         map.end()
     }
 }

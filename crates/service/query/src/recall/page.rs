@@ -66,7 +66,7 @@ pub(super) fn json(
 ) -> Result<Bytes, Error> {
     let view = context.profile(key)?;
     let (disclosed, parts) = (&context.disclosed(&view)?, &context.extent(&view)?);
-    let json = PageJson { truncated: view.truncated, ..PageJson::empty(&view, disclosed) };
+    let json = PageJson { truncated: view.truncated, ..PageJson::empty(context, &view, disclosed) };
     let with_traits = BTreeSet::new();
     let mut page = Page { context, view: &view, disclosed, parts, json, with_traits };
     let RecallOptions { filters, tally, .. } = options;

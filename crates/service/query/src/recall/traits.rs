@@ -213,6 +213,8 @@ pub(super) fn history(
         id: render::profile_id(view.canonical),
         withheld: disclosed.withheld(|section| section == Section::Traits, false),
         pending: view.pending,
+        own_messages_only: context.is_own_only(&view),
+        claims: context.claim_ids(&view),
         ..TraitHistoryBody::default()
     };
     if disclosed.names(Section::Traits).is_some_and(|names| names.include(name)) {

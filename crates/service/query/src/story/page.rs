@@ -125,18 +125,40 @@ impl Request {
             context.story(&view, &folded, &disclosed, self.part.depth())?;
         let (id, pending) = (render::profile_id(view.canonical), view.pending);
         let (withheld, mut tally) = (disclosed.withheld(|_| false, true), Tally::default());
+        let own_messages_only = context.is_own_only(&view);
+        let claims = context.claim_ids(&view);
         let json = match self.part {
             StoryPart::Orders => {
                 let (orders, total, next) =
                     self.page(story.orders, |one| self.order(one, &mut tally));
-                let page = OrdersPage { id, orders, total, next, truncated, withheld, pending };
+                let page = OrdersPage {
+                    id,
+                    orders,
+                    total,
+                    next,
+                    truncated,
+                    withheld,
+                    pending,
+                    own_messages_only,
+                    claims,
+                };
                 self.written(context, page, tally, truncated)
             }
             StoryPart::Matters => {
                 let at = now();
                 let wanted = |one| self.matter(one, &disclosed, at, &mut tally);
                 let (matters, total, next) = self.page(story.matters, wanted);
-                let page = MattersPage { id, matters, total, next, truncated, withheld, pending };
+                let page = MattersPage {
+                    id,
+                    matters,
+                    total,
+                    next,
+                    truncated,
+                    withheld,
+                    pending,
+                    own_messages_only,
+                    claims,
+                };
                 self.written(context, page, tally, truncated)
             }
             StoryPart::Conversations => {
@@ -150,6 +172,8 @@ impl Request {
                     truncated,
                     withheld,
                     pending,
+                    own_messages_only,
+                    claims,
                 };
                 self.written(context, page, tally, truncated)
             }

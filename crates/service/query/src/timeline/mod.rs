@@ -76,6 +76,10 @@ pub(crate) struct PageJson {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) withheld: Vec<WithheldBody>,
     pub(crate) pending: bool,
+    #[serde(rename = "ownMessagesOnly", skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) own_messages_only: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) claims: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) tally: Option<TallyBody>,
     #[serde(rename = "timeZone", skip_serializing_if = "Option::is_none")]
@@ -83,11 +87,17 @@ pub(crate) struct PageJson {
 }
 
 impl PageJson {
-    pub(crate) fn empty(view: &ProfileView, disclosed: &Disclosed<'_>) -> Self {
+    pub(crate) fn empty(
+        context: &ReadContext<'_>,
+        view: &ProfileView,
+        disclosed: &Disclosed<'_>,
+    ) -> Self {
         Self {
             id: render::profile_id(view.canonical),
             withheld: disclosed.withheld(|_| false, true),
             pending: view.pending,
+            own_messages_only: context.is_own_only(view),
+            claims: context.claim_ids(view),
             ..Self::default()
         }
     }
@@ -121,7 +131,7 @@ pub fn json(
         interactions.push(json);
         Ok(bytes)
     })?;
-    let page = PageJson { interactions, next, ..PageJson::empty(&view, &disclosed) };
+    let page = PageJson { interactions, next, ..PageJson::empty(context, &view, &disclosed) };
     let mut json = Vec::with_capacity(json_bytes);
     serde_json::to_writer(&mut json, &page).map_err(render::unwritten)?;
     Ok(json.into())

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use acquaint_api::story::{Period, StoryQuery, Tallied};
 use acquaint_api::{ErrorCode, Service, ServiceError};
-use acquaint_context::{Calendar, Outline, StoryPage, fence, tally_text};
+use acquaint_context::{Calendar, Outline, StoryPage, claims_text, fence, tally_text};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
@@ -66,6 +66,9 @@ where
     let _ = writeln!(text, "Today is {}.", calendar.today());
     if page.truncated {
         text.push_str("Older ones are only among the interactions.\n");
+    }
+    if let Some(warning) = claims_text(page.own_messages_only, &page.claims) {
+        let _ = writeln!(text, "Note that {warning}.");
     }
     if !page.withheld.is_empty() {
         text.push_str("Some data is withheld from you, or masked.\n");

@@ -7,7 +7,8 @@ use acquaint_api::profiles::{InteractionBody, RecallQuery, TimelinePage};
 use acquaint_api::story::{Period, StoryQuery, Tallied};
 use acquaint_api::{ErrorCode, Service, ServiceError, TimelineQuery};
 use acquaint_context::{
-    Calendar, change_text, clean, fence, hits_text, tallied_timeline, tally_text, whole_orders_text,
+    Calendar, change_text, claims_text, clean, fence, hits_text, tallied_timeline, tally_text,
+    whole_orders_text,
 };
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -122,6 +123,9 @@ fn answer(found: &Tallied<TimelinePage>, is_search: bool, now: Timestamp) -> Ans
     }
     if is_search && list.is_empty() {
         text.push_str("Nothing that you may see has these words. Try others, also in the customer's language.\n");
+    }
+    if let Some(warning) = claims_text(page.own_messages_only, &page.claims) {
+        let _ = writeln!(text, "Note that {warning}.");
     }
     if !page.withheld.is_empty() {
         text.push_str("Some data is withheld from you, or masked.\n");

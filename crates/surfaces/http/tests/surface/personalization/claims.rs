@@ -119,6 +119,12 @@ async fn a_claimed_key_reads_its_own_messages_unless_a_backend_follows() {
         let own = surface.read(key).await;
         assert_eq!((&own["ownMessagesOnly"], &own["claims"]), (&json!(true), &json!([ann["id"]])));
         assert_eq!(own.to_string().contains("own-view"), key == HER_COOKIE, "{own}");
+        for (line, text) in surface.answers(key, "").await {
+            // An agent is warned, and gets no id that it could read.
+            let is_for_agent = line.contains("/context") || line == "/mcp";
+            assert_eq!(text.contains(ann["id"].as_str().unwrap()), !is_for_agent, "{line}: {text}");
+            assert_eq!(text.contains("records may be missing"), is_for_agent, "{line}: {text}");
+        }
         surface.assert_order(own["id"].as_str().unwrap(), "", false).await;
         let graph = surface.strong(READER, &format!("{key}/graph?")).await;
         assert_eq!(
