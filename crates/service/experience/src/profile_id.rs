@@ -30,7 +30,7 @@ pub(crate) fn successor(
     context: &ReadContext<'_>,
     id: ProfileId,
 ) -> Result<Option<ProfileView>, Error> {
-    match context.profile(&ProfileKey::Profile(id.to_string())) {
+    match context.profile_with_claims(&ProfileKey::Profile(id.to_string())) {
         Err(Error::Refused { .. } | Error::Shared { .. }) => Ok(None),
         found => found.map(Some),
     }

@@ -283,6 +283,11 @@ impl<'a> ReadContext<'a> {
         if !self.disclosure.follows_claims() {
             return Ok(self.profile_of(key)?.0);
         }
+        self.profile_with_claims(key)
+    }
+
+    /// The whole profile of a key, whatever the caller may reach through it.
+    pub fn profile_with_claims(&self, key: &ProfileKey) -> Result<ProfileView, Error> {
         let vertex = self.vertex(key)?;
         self.whole_profile(key, vertex, self.resolve(|resolver| resolver.lookup(vertex))?)
     }
@@ -299,7 +304,7 @@ impl<'a> ReadContext<'a> {
     }
 
     /// The profile that the resolver has found for a key, with all claims.
-    pub(crate) fn whole_profile(
+    fn whole_profile(
         &self,
         key: &ProfileKey,
         vertex: KeyId,

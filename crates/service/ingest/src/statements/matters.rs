@@ -39,7 +39,8 @@ impl Ingest {
             return Err(Error::refused(ErrorCode::Forbidden, message));
         }
         let key = key.clone();
-        let read = move |view: &ReadContext<'_>| story(view, &key, Shelf::Matters);
+        let follows = caller.follows_claims(workspace);
+        let read = move |view: &ReadContext<'_>| story(view, &key, follows, Shelf::Matters);
         let mut known = self.query.read_for_write(caller, read).await?.matters;
         known.retain(|matter| matter.kind == kind);
         let named = Matter::named_by(&report, known.iter());
@@ -84,7 +85,8 @@ impl Ingest {
             return Ok(());
         };
         let (member, id, key) = (property.given.to_owned(), id.into_owned(), key.clone());
-        let read = move |view: &ReadContext<'_>| story(view, &key, Shelf::Contacts);
+        let follows = caller.follows_claims(workspace);
+        let read = move |view: &ReadContext<'_>| story(view, &key, follows, Shelf::Contacts);
         for one in self.query.read_for_write(caller, read).await?.conversations {
             let Some(own) = one.id.and(one.keys.into_iter().next()) else { continue };
             let is_pseudonym = workspace.masked_id(&own) == id;
@@ -98,8 +100,18 @@ impl Ingest {
     }
 }
 
-fn story(context: &ReadContext<'_>, key: &ProfileKey, shelf: Shelf) -> Result<Story, Error> {
-    let view = match context.profile(key) {
+/// The story that a key reaches. A claimed key must not learn or close another's matters.
+fn story(
+    context: &ReadContext<'_>,
+    key: &ProfileKey,
+    follows_claims: bool,
+    shelf: Shelf,
+) -> Result<Story, Error> {
+    let found = match follows_claims {
+        true => context.profile(key),
+        false => context.subject(key).map(|reach| reach.view),
+    };
+    let view = match found {
         Err(error) if error.code() == ErrorCode::ProfileNotFound => return Ok(Story::default()),
         view => view?,
     };

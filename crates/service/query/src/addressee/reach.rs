@@ -87,9 +87,7 @@ impl ReadContext<'_> {
     /// The person whom subject access and erasure by a key cover, whatever the caller asks for. The
     /// errors are those of a lookup.
     pub fn subject(&self, key: &ProfileKey) -> Result<Reach, Error> {
-        let vertex = self.vertex(key)?;
-        let found = self.resolve(|resolver| resolver.lookup(vertex))?;
-        self.subject_at(vertex, self.whole_profile(key, vertex, found)?)
+        self.subject_at(self.vertex(key)?, self.profile_with_claims(key)?)
     }
 
     /// The same for a member of a whole profile.
@@ -154,11 +152,13 @@ impl ReadContext<'_> {
         Ok(Reach { view, link, is_own_only: true, claims, whole: Some(whole) })
     }
 
-    /// Whether no page has added anything to the persons of a profile. It spares most lookups of
-    /// servers' customers the rows of their browsers.
+    /// Whether no page has added anything to a profile.
     fn is_of_servers(&self, whole: &ProfileView) -> Result<bool, Error> {
-        for person in self.persons(whole) {
-            let row = self.vertex_row(person.vertex)?;
+        // Only a page can claim that two devices belong together. A workspace without one is
+        // spared the rows of its browsers.
+        let has_pages = !self.workspace.public_sources.is_empty();
+        for member in whole.members.iter().filter(|one| has_pages || !self.is_device(one.rank)) {
+            let row = self.vertex_row(member.vertex)?;
             if row.trust() < Trust::Server || has_claims(&row) {
                 return Ok(false);
             }
@@ -182,14 +182,17 @@ impl ReadContext<'_> {
         // The strongest members come first, and a member owes its place to a stronger one. Until
         // one is left out, that one is kept, and the pairs need not be read.
         let mut has_gap = false;
+        // Anybody can name an address, so one that a page has added brings nothing along.
+        let mut leading = kept.clone();
         for member in &whole.members {
             if kept.contains(&member.vertex) {
                 continue;
             }
             let row = self.vertex_row(member.vertex)?;
-            let best_step = || self.best_step(member.vertex, &row, &kept, whole);
+            let best_step = || self.best_step(member.vertex, &row, &leading, whole);
             let has_messages = member.identifiers.iter().any(|one| one.is_anchor);
-            let is_attached = match (self.is_like_browser(&row), row.trust()) {
+            let is_browser = self.is_like_browser(&row);
+            let is_attached = match (is_browser, row.trust()) {
                 (true, Trust::Server) => {
                     !has_gap && !has_claims(&row) || best_step()? > Some(KeyLink::Claimed)
                 }
@@ -199,6 +202,7 @@ impl ReadContext<'_> {
             };
             has_gap |= !is_attached;
             kept.extend(is_attached.then_some(member.vertex));
+            leading.extend((is_attached && is_browser).then_some(member.vertex));
         }
         Ok(kept)
     }

@@ -225,6 +225,46 @@ async fn a_customer_gains_nothing_by_claiming_the_browser_or_address_of_another(
 }
 
 #[tokio::test]
+async fn a_claim_reaches_no_browser_by_way_of_a_number_or_a_device() {
+    let traits = json!({"email": "bea@example.org", "phone": "+12025550142"});
+    let context = json!({"device": {"id": "d-1"}});
+    let by_number = vec![
+        json!({"type": "identify", "anonymousId": "of-bea", "traits": traits}),
+        view("of-bea", "secret-view"),
+        json!({"type": "identify", "userId": "mallory", "traits": traits}),
+    ];
+    let by_device =
+        vec![json!({"type": "page", "anonymousId": "of-the-guest", "context": context})];
+    for of_pages in [by_number, by_device] {
+        let surface = shop().await;
+        let app = json!({"type": "page", "userId": "mallory", "context": context});
+        surface.batch(BASIC, &[app, order(json!({"anonymousId": "of-the-guest"}))]).await;
+        surface.batch(PUBLIC, &of_pages).await;
+        surface.assert_order(MALLORY, "", false).await;
+    }
+}
+
+#[tokio::test]
+async fn a_statement_by_a_claimed_key_neither_names_nor_changes_the_customer() {
+    let surface = shop().await.claim_ann().await;
+    surface.batch(BASIC, &[track("ann", "Ticket Opened", json!({"ticket_id": "secret"}))]).await;
+    let closed = json!({"event": "Ticket Closed"}).to_string();
+    let line = format!("POST /v1/profiles/{HER_COOKIE}/statements");
+    let answer = surface.ask(&line, TOKEN, closed).await;
+    assert!(answer.status.is_client_error() && !answer.text.contains("secret"), "{answer:?}");
+
+    let sizes = [(ANN, "s"), (HER_COOKIE, "xl")];
+    for (key, size) in sizes {
+        let line = format!("PUT /v1/profiles/{key}/preferences/size");
+        surface.done(&line, json!({"value": size})).await;
+    }
+    for (key, size) in sizes {
+        let found = surface.strong(READER, &format!("{key}/preferences?")).await;
+        assert_eq!(found["preferences"][0]["value"], size, "{key}: {found}");
+    }
+}
+
+#[tokio::test]
 async fn an_opt_out_holds_in_every_part_of_a_profile() {
     let surface = shop().await.claim_ann().await;
     let consent = |browser, purpose, granted| {
