@@ -30,7 +30,12 @@ pub(crate) fn remove_claims(
         let claimed = context.claimed_members(&view)?;
         if !context.disclosure().follows_claims() {
             let is_found = |member: &Member| is_found_by(context, &customer, member);
-            if claimed.iter().copied().any(is_found) {
+            // A browser, or the id of a chat, can claim a customer too.
+            let mut is_by_claim = false;
+            for member in view.members.iter().filter(|one| is_found(one)) {
+                is_by_claim = is_by_claim || context.is_claimed(member.vertex, &view)?;
+            }
+            if is_by_claim {
                 found.total = found.total.saturating_sub(1);
                 continue;
             }

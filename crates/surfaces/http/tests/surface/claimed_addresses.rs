@@ -48,6 +48,10 @@ async fn lists_give_an_address_once_it_is_proved() {
     assert_eq!(listed(&surface).await, [false; LISTS.len()]);
     let by_address = "/v1/search?q=mallory@example.com&consistency=strong";
     assert_eq!(surface.get(by_address).await.json()["total"], 0);
+    let login = json!({"type": "identify", "userId": "ann", "anonymousId": "cookie-m"});
+    surface.batch(PUBLIC, &[login]).await;
+    let by_browser = surface.get("/v1/search?q=anonymous_id:cookie-m&consistency=strong").await;
+    assert_eq!(by_browser.json()["total"], 0, "{by_browser:?}");
     for (query, facet, value) in
         [("A-1", "email", "mallory@"), ("mallory@example.com", "event", "Order")]
     {
