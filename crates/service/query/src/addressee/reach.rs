@@ -115,7 +115,9 @@ impl ReadContext<'_> {
         let certain = self.with_merged(others.chain([vertex]), &whole)?;
         if link == KeyLink::Claimed && !self.has_head(&certain, &whole) {
             let claimed = self.claimed_customer(&proved, &whole);
+            let chats = self.chats_of(vertex, &whole)?;
             let mut reach = self.alone(vertex, whole)?;
+            reach.view.members.extend(chats);
             reach.claims.ids.insert(claimed);
             return Ok(reach);
         }
@@ -128,6 +130,29 @@ impl ReadContext<'_> {
         let claims = self.left_out(&kept, &proved, &whole)?;
         let is_own_only = link == KeyLink::Claimed && lacks_person;
         Ok(Reach { view, link, is_own_only, claims, whole: Some(whole) })
+    }
+
+    /// The contacts of chats in which an address was typed, and their conversations. Their messages
+    /// stay with the address, whichever login claims it.
+    fn chats_of(&self, address: KeyId, whole: &ProfileView) -> Result<Vec<Member>, Error> {
+        let row = self.vertex_row(address)?;
+        if !self.is_address(row.rank) || self.is_like_browser(&row) {
+            return Ok(Vec::new());
+        }
+        let mut kept = BTreeSet::from([address]);
+        // A conversation was seen only with its contact, so it takes a second pass.
+        for _ in 0..2 {
+            for member in self.persons(whole) {
+                let row = self.vertex_row(member.vertex)?;
+                if self.is_like_browser(&row)
+                    && self.best_step(member.vertex, &row, &kept, whole)?.is_some()
+                {
+                    kept.insert(member.vertex);
+                }
+            }
+        }
+        kept.remove(&address);
+        Ok(whole.members.iter().filter(|one| kept.contains(&one.vertex)).cloned().collect())
     }
 
     /// A vertex with only the messages that are stored under it.

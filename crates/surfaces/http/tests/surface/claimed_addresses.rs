@@ -71,11 +71,36 @@ async fn a_workspace_that_trusts_its_pages_lists_their_addresses() {
     assert_eq!(listed(&shop(&keys).await).await, [true; LISTS.len()]);
 }
 
+/// A shop with a connector, and the route of its webhooks.
+async fn with_chat(preset: &str) -> (Surface, &'static str) {
+    let connector = format!(
+        "[[workspace.connector]]\nname = \"chat\"\npreset = \"{preset}\"\n\
+         protocol = {{ signature = \"token\" }}\nsecret = \"the-secret-of-the-chat\"\n"
+    );
+    let surface = Surface::with(&format!("{KEYS}\n{connector}"), Options::default()).await;
+    (surface, "POST /v1/connectors/shop/chat?token=the-secret-of-the-chat")
+}
+
+#[tokio::test]
+async fn a_chat_stays_with_its_address_when_a_login_claims_that() {
+    let (surface, route) = with_chat("intercom").await;
+    let author = json!({"type": "lead", "id": "c1", "email": "bea@example.com"});
+    let item = json!({"id": "77", "created_at": 1_790_000_000,
+        "contacts": {"contacts": [{"id": "c1"}]}, "source": {"body": "It leaks", "author": author}});
+    let event = json!({"id": "n1", "topic": "conversation.user.created", "data": {"item": item}});
+    assert!(surface.ask(route, "", event.to_string()).await.status.is_success());
+    let has_chat = async |key: &str| {
+        let path = format!("{key}/conversations?consistency=strong");
+        read(&surface, TOKEN, &path).await.text.contains("It leaks")
+    };
+    assert!(has_chat("email:bea@example.com").await);
+    surface.batch(PUBLIC, &[identify("x", "bea@example.com")]).await;
+    assert!(has_chat("email:bea@example.com").await && !has_chat("user_id:x").await);
+}
+
 #[tokio::test]
 async fn a_chat_contact_that_changes_its_address_reads_no_guest() {
-    let connector = "[[workspace.connector]]\nname = \"chat\"\npreset = \"chatwoot\"\n\
-        protocol = { signature = \"token\" }\nsecret = \"the-secret-of-the-chat\"\n";
-    let surface = Surface::with(&format!("{KEYS}\n{connector}"), Options::default()).await;
+    let (surface, route) = with_chat("chatwoot").await;
     let order = json!({"type": "track", "anonymousId": "till", "event": "Order Completed",
         "properties": {"order_id": "G-1", "total": 5},
         "context": {"traits": {"email": "gwen@example.com"}}});
@@ -84,7 +109,6 @@ async fn a_chat_contact_that_changes_its_address_reads_no_guest() {
         let event = json!({"event": "message_created", "id": id, "message_type": "incoming",
             "content": format!("Hello {id}"), "created_at": ago(60),
             "conversation": {"id": 15, "meta": {"sender": {"id": 16, "email": email}}}});
-        let route = "POST /v1/connectors/shop/chat?token=the-secret-of-the-chat";
         let answer = surface.ask(route, "", event.to_string()).await;
         assert!(answer.status.is_success(), "{answer:?}");
     }
