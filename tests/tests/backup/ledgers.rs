@@ -212,19 +212,31 @@ async fn a_recovery_applies_the_ledger_or_says_that_it_was_not_read() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_revoked_key_of_the_file_stays_ended_at_a_point_before_it() {
-    const DESK: &str = "token = 'secret-of-the-desk'\nscopes = ['profiles:read']";
+async fn ended_keys_of_the_file_stay_ended_at_a_point_before_them() {
+    let token = |name| {
+        format!(
+            "\n[[workspace.token]]\nname = '{name}'\ntoken = 'secret-of-{name}'\n\
+             scopes = ['profiles:read']\n"
+        )
+    };
     let mut target = Target::new();
     let (server, before) = with_customers(&target).await;
-    let lines = format!("\n[[workspace.token]]\nname = 'desk'\n{DESK}\n");
     let path = server.dir().join("acquaint.toml");
-    fs::write(&path, fs::read_to_string(&path).unwrap() + &lines).unwrap();
-    succeeds(at(&server, "config reload"));
-    assert!(accepts(&server, "secret-of-the-desk").await);
-    succeeds(at(&server, "key revoke desk"));
+    let first = fs::read_to_string(&path).unwrap();
+    let reload = |lines: &str| {
+        fs::write(&path, format!("{first}{lines}")).unwrap();
+        succeeds(at(&server, "config reload"));
+    };
+    let all = ["kept", "revoked", "removed"].map(token);
+    reload(&all.concat());
+    assert!(accepts(&server, "secret-of-removed").await);
+    succeeds(at(&server, "key revoke revoked"));
+    reload(&all[..2].concat());
     next_point(&server).await;
 
-    target.workspace = lines.leak();
+    target.workspace = all.concat().leak();
     let restored = target.restore(&before, 2).await;
-    assert!(!accepts(&restored, "secret-of-the-desk").await);
+    for (name, is_valid) in [("kept", true), ("revoked", false), ("removed", false)] {
+        assert_eq!(accepts(&restored, &format!("secret-of-{name}")).await, is_valid, "{name}");
+    }
 }

@@ -15,7 +15,7 @@ use acquaint_storage::command::ConfiguredKeys;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 
 use crate::Node;
-use crate::startup::follow_file::whole_file;
+use crate::startup::follow_file::{has_removed_secret, whole_file};
 
 /// The code of a valid secret that an example publishes.
 const PUBLISHED: &str = "published_secret";
@@ -116,8 +116,18 @@ impl Node {
         for key in whole_file(self, workspace, file) {
             let id = key.id.clone();
             let is_accepted = key.secrets.iter().all(|(digest, _)| is_valid(digest));
+            let is_removed = has_removed_secret(&key, &known);
             let alone = ConfiguredKeys { keys: vec![key], is_first: false, at_ms: now().0 };
-            if !changed_secrets(&known, &alone).is_ok_and(|changed| changed.is_empty()) {
+            if is_removed {
+                warnings.push(WarningBody::new(
+                    NOT_ACCEPTED,
+                    format!(
+                        "The file has a secret of the key `{id}` of workspace `{name}` that a \
+                         later file has removed."
+                    ),
+                    "Use that file, or put a new secret into this one, and reload.",
+                ));
+            } else if !changed_secrets(&known, &alone).is_ok_and(|changed| changed.is_empty()) {
                 warnings.push(WarningBody::new(
                     FILE_DIFFERS,
                     format!(

@@ -4,6 +4,7 @@
 //! - A node applies what was edited since it has last applied its file, and what the cluster never
 //!   had. A file that is only behind therefore undoes neither a command nor the edit of another node.
 //! - A node without a record of its last file applies all keys, and removes those that it lacks.
+//! - Only an edit brings a removed secret back. The file of a restore or of a new member is none.
 //! - An edit that cannot be applied is an error.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -65,12 +66,12 @@ struct Edits<'a> {
 impl Edits<'_> {
     async fn apply_keys(&self) -> Result<(), Error> {
         let workspaces = self.node.local.workspaces();
-        let keys = workspaces.all().iter().flat_map(|one| self.edited_keys(one)).collect();
+        let known = workspaces.all_access_keys();
+        let keys = workspaces.all().iter().flat_map(|one| self.edited_keys(one, &known)).collect();
         let edited = ConfiguredKeys { keys, is_first: self.earlier.is_none(), at_ms: now().0 };
         // An edit is always proposed, because the keys of this node can be behind the registry.
         let is_applied = edited.is_first
-            && changed_secrets(&workspaces.all_access_keys(), &edited)
-                .is_ok_and(|changed| changed.is_empty());
+            && changed_secrets(&known, &edited).is_ok_and(|changed| changed.is_empty());
         if edited.keys.is_empty() || is_applied {
             return Ok(());
         }
@@ -99,22 +100,29 @@ impl Edits<'_> {
             .map_err(|reason| Error::Configuration(format!("invalid token `{}`: {reason}", key.id)))
     }
 
-    fn edited_keys(&self, workspace: &Workspace) -> Vec<ConfiguredKey> {
+    fn edited_keys(
+        &self,
+        workspace: &Workspace,
+        known: &BTreeMap<KeyDigest, AccessKeyRow>,
+    ) -> Vec<ConfiguredKey> {
         let mut keys = whole_file(self.node, workspace, self.file);
         let Some(earlier) = self.earlier else {
             // Such a member leaves the keys to the files of the others.
             if self.file.is_open() && self.node.transport().is_some() {
                 keys.clear();
             }
+            keys.retain(|key| !has_removed_secret(key, known));
             return keys;
         };
         let earlier = &earlier.workspace(&workspace.name).keys;
         let present = &self.present.workspace(&workspace.name).keys;
-        let known = self.node.local.workspaces().access_keys(workspace.id);
-        let known: BTreeSet<&str> = known.iter().map(|(_, row)| row.id.as_str()).collect();
-        keys.retain(|key| {
-            earlier.get(&key.id) != present.get(&key.id) || !known.contains(key.id.as_str())
-        });
+        let own = known.values().filter(|row| row.workspace == workspace.id);
+        let ids: BTreeSet<&str> = own.map(|row| row.id.as_str()).collect();
+        let is_new = |key: &ConfiguredKey| {
+            !ids.contains(key.id.as_str())
+                && !key.secrets.iter().any(|(digest, _)| known.contains_key(digest))
+        };
+        keys.retain(|key| earlier.get(&key.id) != present.get(&key.id) || is_new(key));
         keys
     }
 
@@ -177,6 +185,14 @@ impl Edits<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether a key has a secret that another file has removed, and so is older than that file.
+pub(crate) fn has_removed_secret(
+    key: &ConfiguredKey,
+    known: &BTreeMap<KeyDigest, AccessKeyRow>,
+) -> bool {
+    key.secrets.iter().any(|(digest, _)| known.get(digest).is_some_and(AccessKeyRow::is_removed))
 }
 
 /// The keys of a workspace in a file, and without secrets those that only an earlier file had.

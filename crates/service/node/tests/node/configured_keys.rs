@@ -173,6 +173,21 @@ async fn a_secret_that_an_earlier_release_has_forgotten_stays_ended() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_old_file_of_a_restore_brings_no_removed_secret_back() {
+    let directory = tempfile::tempdir().unwrap();
+    let old = desk("desk-secret") + &token("pos", "pos-secret", "['export']");
+    let node = start(directory.path(), &old).await;
+    let mut node = restart(node, &desk("fresh-secret")).await;
+    forget_file(&node);
+    for _ in 0..2 {
+        node = restart(node, &old).await;
+        let valid = accepted(&node, ["desk-secret", "pos-secret", "fresh-secret"]);
+        assert_eq!(valid, [false, false, true]);
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_file_takes_no_key_of_a_command() {
     let directory = tempfile::tempdir().unwrap();
     let node = start(directory.path(), "").await;
@@ -207,7 +222,8 @@ async fn an_edit_on_one_node_holds_against_the_old_files_of_others() {
     cluster.restart_configured(1, |config| *config = with(config.clone(), &edited)).await;
     cluster.restart_configured(2, |_| ()).await;
     let directory = tempfile::tempdir().unwrap();
-    let joined = join(&cluster.nodes[0], with(member_config(directory.path(), 1), &old)).await;
+    let older = with(member_config(directory.path(), 1), &old.replace("'pos'", "'till'"));
+    let joined = join(&cluster.nodes[0], older).await;
     for node in cluster.nodes.iter().chain([&joined]) {
         until("the edit", || accepted(node, ["pos-secret", "new-secret"]) == [false, true]).await;
         assert!(!node.authenticate_token("desk-secret").unwrap().may(Scope::ProfilesRead));
