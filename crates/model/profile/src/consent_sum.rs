@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::rollup::{Consent, Consents, Decider, Decisions, Entry, StatementKey};
-use crate::{Browser, Monoid, purpose_key, same_purpose};
+use crate::{Browser, ConsentPurposes, MARKETING, Monoid, purpose_key, same_purpose};
 
 /// The identifier under which a rollup is stored, as it relates to the customer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -124,13 +124,18 @@ impl ConsentSum {
 
     /// The consents of a customer with these browsers. The trusted entry of a purpose is the proved
     /// decision. The public one is the latest unproved opt-out that is not lifted, or else a grant.
-    pub fn finish(mut self, own_browsers: &BTreeSet<Browser>) -> Consents {
+    pub fn finish(
+        mut self,
+        own_browsers: &BTreeSet<Browser>,
+        purposes: &ConsentPurposes,
+    ) -> Consents {
         if let Some(opt_out) = self.of_dropped_purposes.take() {
             let proved = self.proved.entries.keys().map(|key| &key.subject);
             let grants = self.unproved.values().flat_map(|unproved| unproved.grants.values());
-            let purposes = BTreeSet::from_iter(proved.chain(grants.map(|(_, one)| one)).cloned());
-            purposes.iter().for_each(|purpose| self.add_unproved(purpose, UNKNOWN, &opt_out));
+            let all = BTreeSet::from_iter(proved.chain(grants.map(|(_, one)| one)).cloned());
+            all.iter().for_each(|purpose| self.add_unproved(purpose, UNKNOWN, &opt_out));
         }
+        self.drop_grants_under_marketing(purposes);
         let is_own = |one| self.all_pages.is_some() || own_browsers.contains(&one);
         let mut without_proved = Consents::empty();
         for unproved in self.unproved.values() {
@@ -158,6 +163,27 @@ impl ConsentSum {
         self.proved.truncated |= without_proved.truncated;
         self.proved.entries.append(&mut without_proved.entries);
         self.proved
+    }
+
+    /// Drops the unproved grants of each marketing purpose, unless they lift every unproved opt-out
+    /// of `marketing`. The sum has no browsers, so its reader ranks the others by their times.
+    fn drop_grants_under_marketing(&mut self, purposes: &ConsentPurposes) {
+        let Some(marketing) = self.unproved.get(MARKETING) else { return };
+        let is_lifted_by_proof = |opt_out: &Entry<Consent>| {
+            self.proved.entries.iter().any(|(key, entry)| {
+                same_purpose(&key.subject, MARKETING) && entry.outranks(opt_out)
+            })
+        };
+        let mut standing = marketing.opt_outs.clone();
+        standing.retain(|by, one| !marketing.is_lifted(by, one) && !is_lifted_by_proof(&one.0));
+        for (purpose, unproved) in &mut self.unproved {
+            if purpose != MARKETING
+                && purposes.is_marketing(purpose)
+                && standing.iter().any(|(by, opt_out)| !unproved.is_lifted(by, opt_out))
+            {
+                unproved.grants.clear();
+            }
+        }
     }
 }
 

@@ -28,8 +28,6 @@ impl<'a> Rivals<'a> {
     fn add_opt_outs(&mut self, other: Self) {
         for (entry, is_public) in [(other.trusted, false), (other.public, true)] {
             if let Some(opt_out) = entry.filter(|entry| entry.value == Consent::Refused) {
-                // The grant of a page can be that of another browser, so it lifts nothing here.
-                self.public.take_if(|held| is_public && held.value != Consent::Refused);
                 self.add(opt_out, is_public);
             }
         }

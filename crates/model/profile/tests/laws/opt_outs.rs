@@ -95,7 +95,8 @@ fn folded(all: &[Decision]) -> Option<bool> {
         sum.add(place, &rollup.consents, &rollup.decisions);
     }
     let mut profile = fold([]);
-    profile.rollup.consents = sum.finish(&BTreeSet::from_iter(Browser::of(&browser(OWN))));
+    profile.rollup.consents =
+        sum.finish(&BTreeSet::from_iter(Browser::of(&browser(OWN))), &profile.purposes);
     let held = profile.consents().find(|held| held.subject == "ads");
     held.map(|held| held.entry.value != Consent::Refused)
 }

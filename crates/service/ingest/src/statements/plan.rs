@@ -7,7 +7,9 @@ use acquaint_profile::rollup::{
     CONSENTS_MAX, Consent, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
     facts_not_taken,
 };
-use acquaint_profile::{Identifiers, Interaction, MessageId, Monoid, Profile, Timestamp, Value};
+use acquaint_profile::{
+    Identifiers, Interaction, MARKETING, MessageId, Monoid, Profile, Timestamp, Value, same_purpose,
+};
 use acquaint_query::Addressee;
 use acquaint_replica::rollups::rollup_of;
 
@@ -130,6 +132,9 @@ impl Plan {
         for place in addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers) {
             self.push(Interaction { identifiers: place.clone(), ..own.clone() });
         }
+        if own.is_refusal() && !key.public && same_purpose(&key.subject, MARKETING) {
+            self.end_marketing_grants(own, before);
+        }
         let has_browser = own.browser().is_some();
         let in_force = before.consent(&key.subject);
         let is_refused = in_force.is_some_and(|held| held.entry.value == Consent::Refused);
@@ -143,6 +148,21 @@ impl Plan {
             self.no_effect = Some(NoEffect::Full);
         }
         Ok(())
+    }
+
+    /// Copies an opt-out of `marketing` to each marketing purpose that the customer has granted. A
+    /// cookie banner that grants `marketing` later then brings none of these grants back.
+    fn end_marketing_grants(&mut self, opt_out: &Interaction, before: &Profile) {
+        for held in before.consents().filter(|held| held.entry.value != Consent::Refused) {
+            if held.subject != MARKETING && before.purposes.is_marketing(held.subject) {
+                let mut copy = opt_out.clone();
+                // A retry can find other grants, so the id follows from the purpose.
+                let origin = format!("{} {}", opt_out.message_id, held.subject);
+                copy.message_id = MessageId::derived_as(MessageId::COPY, origin.as_bytes());
+                copy.properties.insert("purpose".to_owned(), Value::String(held.subject.into()));
+                self.interactions.push(copy);
+            }
+        }
     }
 
     fn add_preference(

@@ -32,7 +32,7 @@ impl ReadContext<'_> {
             }
         }
         let own_browsers = self.own_browsers(view, &settled.granting_browsers())?;
-        let consents = settled.finish(&own_browsers);
+        let consents = settled.finish(&own_browsers, &self.workspace.consent_purposes);
         sum.entries = consents.entries;
         sum.truncated |= consents.truncated;
         Ok(())

@@ -1,14 +1,13 @@
 //! Asks about each consent purpose of a table that the workspace does not know. An opt-out of a
 //! mistaken purpose would leave the real one granted.
 
-use acquaint_api::Service;
 use acquaint_api::profiles::ConsentPurposesQuery;
+use acquaint_api::{ErrorCode, Service};
 use acquaint_profile::{BUILTIN_PURPOSES, same_purpose, unknown_purpose};
 
 use crate::error::Error;
 use crate::file::File;
 use crate::proposal::{MappedColumn, Question};
-use crate::warnings::Warnings;
 
 /// The known purposes that a question offers as choices. `--map` can name any other.
 const CHOICES_MAX: usize = 16;
@@ -22,12 +21,28 @@ impl File {
         named.retain(|(_, purpose)| !certain.iter().any(|one| same_purpose(one, purpose)));
         for (column, purpose) in named {
             let query = ConsentPurposesQuery { check: Some(purpose.clone()) };
-            if service.consent_purposes(&query).await.is_ok() {
-                continue;
-            }
-            let known = known_purposes(service, &self.warnings).await;
+            let (doubt, known) = match service.consent_purposes(&query).await {
+                Ok(known) => {
+                    if !known.purposes.iter().any(|one| same_purpose(one, &purpose)) {
+                        self.warnings.add(&format!(
+                            "the consent `{purpose}` is not declared, and passes only while a \
+                             customer grants it"
+                        ));
+                    }
+                    continue;
+                }
+                Err(error) if error.code() == ErrorCode::InvalidRequest => {
+                    let all = service.consent_purposes(&ConsentPurposesQuery::default()).await;
+                    let known = all.unwrap_or_default().purposes;
+                    (unknown_purpose(&purpose, &known), known)
+                }
+                // A preview works without a node, so this is a question too.
+                Err(error) => {
+                    (format!("cannot check the consent `{purpose}`: {error}"), Vec::new())
+                }
+            };
             let origin = column.as_ref().map(|key| format!("`{key}`: ")).unwrap_or_default();
-            let reason = origin + &unknown_purpose(&purpose, &known);
+            let reason = origin + &doubt;
             let Some(proposal) = &mut self.proposal else {
                 let advice = format!("if it is a new one, add --new-purpose '{purpose}'");
                 return Err(Error::Invalid(format!("{reason}; {advice}")));
@@ -36,17 +51,6 @@ impl File {
             proposal.questions.push(question(reason, column, &purpose, &known));
         }
         Ok(())
-    }
-}
-
-/// The purposes of the workspace, or the built-in ones if they cannot be read.
-async fn known_purposes(service: &impl Service, warnings: &Warnings) -> Vec<String> {
-    match service.consent_purposes(&ConsentPurposesQuery::default()).await {
-        Ok(body) => body.purposes,
-        Err(error) => {
-            warnings.add(&format!("cannot read the consents of the workspace: {error}"));
-            BUILTIN_PURPOSES.map(str::to_owned).into()
-        }
     }
 }
 

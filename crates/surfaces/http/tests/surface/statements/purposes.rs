@@ -106,6 +106,25 @@ async fn marketing_includes_lists_and_declared_purposes() {
     opt_out(&surface, "marketing").await.unwrap();
     assert_eq!(decided(&surface, true).await, "analytics credit_check");
     assert_eq!(decided(&surface, false).await, "club marketing newsletter weekly");
+    // The grant of a cookie banner subscribes her to nothing again.
+    surface.put(BASIC, "user_id:ada/consents/marketing", json!({"granted": true})).await;
+    assert_eq!(decided(&surface, true).await, "analytics credit_check marketing");
+}
+
+#[tokio::test]
+async fn only_its_own_browser_grants_a_purpose_after_an_unproved_opt_out_of_marketing() {
+    let surface = shop(&["newsletter"]).await;
+    for (seconds, browser, purpose, granted, expected) in [
+        (300, "own", "marketing", false, ""),
+        (200, "other", "newsletter", true, ""),
+        (100, "own", "newsletter", true, "newsletter"),
+    ] {
+        let decision = json!({"type": "track", "event": "Consent Updated", "userId": "ada",
+            "anonymousId": browser, "timestamp": ago(seconds),
+            "properties": {"purpose": purpose, "granted": granted}});
+        surface.batch(PUBLIC, &[decision]).await;
+        assert_eq!(decided(&surface, true).await, expected, "{browser} {purpose}");
+    }
 }
 
 #[tokio::test]
