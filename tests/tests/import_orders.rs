@@ -2,6 +2,7 @@
 //!
 //! - The order, the batches, concurrent requests, repetitions and the number of groups (one, four
 //!   or seven) make no difference.
+//! - The copies of an opt-out are left out. They depend on the customers that are known at a time.
 //! - CI imports a prefix of the stream. `make import-full` imports all of it
 //!   (`ACQUAINT_TEST_IMPORT_LINES`).
 
@@ -31,6 +32,12 @@ fn lines() -> usize {
     }
 }
 
+async fn export_without_copies(server: &Server) -> Vec<u8> {
+    let export = String::from_utf8(server.export().await).unwrap();
+    let lines = export.split_inclusive('\n');
+    String::from_iter(lines.filter(|line| !line.contains(r#""messageId":"statement-copy-"#))).into()
+}
+
 async fn run(way: &Way) -> (Server, Vec<u8>) {
     let begun = Instant::now();
     let options = ServerOptions { anchors_groups: way.anchors_groups, ..ServerOptions::default() };
@@ -39,7 +46,7 @@ async fn run(way: &Way) -> (Server, Vec<u8>) {
     let accepted = verdicts.iter().filter(|verdict| *verdict == "accepted").count();
     let duplicate = verdicts.iter().filter(|verdict| *verdict == "duplicate").count();
     let rejected = verdicts.len() - accepted - duplicate;
-    let export = server.export().await;
+    let export = export_without_copies(&server).await;
     println!(
         "{:<28} {accepted} accepted, {duplicate} duplicate, {rejected} rejected, {} bytes, {:?}",
         way.name,
@@ -62,7 +69,7 @@ async fn every_way_is_the_same(messages: Vec<Value>) {
 
     let again = import(&server, &in_order.messages, in_order.how).await;
     assert!(again.iter().all(|verdict| verdict != "accepted"), "a second import adds nothing");
-    assert_same_bytes(&expected, &server.export().await, "imported twice");
+    assert_same_bytes(&expected, &export_without_copies(&server).await, "imported twice");
     drop(server);
 
     let mut backwards = in_order.messages.clone();

@@ -40,7 +40,7 @@ mod tally;
 mod threads;
 pub mod timeline;
 
-pub use addressee::{Addressee, CLAIMANTS_MAX, Claimants, Holders, Reach};
+pub use addressee::{Addressee, CLAIMANTS_MAX, Claimants, Holders, Reach, SharersPage};
 pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};

@@ -6,16 +6,17 @@
 //! - The sweep after an upgrade gives the same copies.
 //! - Such a copy has the original time, so a later grant stands.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::{Caller, Workspace};
 use acquaint_api::tracking::Report;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts, StatementKey};
 use acquaint_profile::{
-    Form, IdentifierId, Interaction, MessageId, Monoid, Rollup, Strength, Timestamp, WorkspaceId,
+    Form, IdentifierId, Interaction, MessageId, Monoid, Rollup, StrandId, Strength, Timestamp,
+    WorkspaceId,
 };
-use acquaint_query::{Attribution, Holders, ReadContext};
+use acquaint_query::{Attribution, ReadContext};
 use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Error as StorageError, KeyRange, Order, Read, RollupId, View};
@@ -36,6 +37,7 @@ const SAME_TIME_MAX: usize = 1_024;
 pub(crate) struct AddressLink {
     address: IdentifierId,
     anchor: IdentifierId,
+    strand: StrandId,
 }
 
 impl AddressLink {
@@ -62,7 +64,8 @@ impl AddressLink {
             let is_common = identifier.value.starts_with('+');
             let common = if is_common { None } else { workspace.matching_id(identifier) };
             let spellings = common.into_iter().chain([IdentifierId(hashed.id.0)]);
-            links.extend(spellings.map(|address| Self { address, anchor: message.anchor }));
+            let IngestMessage { anchor, strand, .. } = *message;
+            links.extend(spellings.map(|address| Self { address, anchor, strand }));
         }
     }
 }
@@ -104,23 +107,36 @@ pub fn stored_copies(
     context: &ReadContext<'_>,
     address: IdentifierId,
 ) -> Result<Vec<Interaction>, Error> {
+    copies_after(context, address, &[])
+}
+
+/// The same after messages with these strands. Of a crowd, the others have their copies already.
+fn copies_after(
+    context: &ReadContext<'_>,
+    address: IdentifierId,
+    strands: &[StrandId],
+) -> Result<Vec<Interaction>, Error> {
     let (view, workspace) = (&context.view, context.workspace);
     let opt_outs = StoredOptOut::all(view, workspace, address, |_, _, _| Ok(true))?;
-    let Some(first) = opt_outs.first() else { return Ok(Vec::new()) };
-    let Some((vertex, _)) = first.refusal.addresses(context)?.into_iter().next() else {
-        return Ok(Vec::new());
-    };
-    let Holders { owner, others, .. } = match context.holders(vertex) {
-        // As at the arrival, the address of a crowd speaks for nobody.
-        Err(Error::Shared { .. }) => return Ok(Vec::new()),
-        holders => holders?,
-    };
-    let mut copies = Vec::new();
-    for StoredOptOut { purpose, time, is_proved, row, refusal } in &opt_outs {
+    let mut addresses = Vec::new();
+    for opt_out in &opt_outs {
+        addresses = opt_out.refusal.addresses(context)?;
+        if !addresses.is_empty() {
+            break;
+        }
+    }
+    let Some(&(vertex, _)) = addresses.first() else { return Ok(Vec::new()) };
+    let mut holders = context.holders(vertex)?;
+    if holders.next.is_some() || holders.omission.is_some() {
+        holders.others.extend(context.holders_by(vertex, strands)?);
+    }
+    let (owner, others, mut copies) = (&holders.owner, &holders.others, Vec::new());
+    let reaching = opt_outs.iter().filter(|one| one.refusal.reaches(&holders));
+    for StoredOptOut { purpose, time, is_proved, row, refusal } in reaching {
         let id = &row.interaction.message_id;
         let mut customers = Vec::from_iter(owner.iter().map(|(_, owner)| owner));
         if !id.is(MessageId::COPY) || id.is(MessageId::ADDRESS_COPY) {
-            customers.extend(&others);
+            customers.extend(others);
         } else {
             // This copy was made for one customer, and says nothing about the others.
             let having = Attribution::default().of(context, address, row.strand, time.day())?;
@@ -205,17 +221,17 @@ fn interaction_of(
     Ok(rows.find(|row| row.interaction.message_id == entry.message_id))
 }
 
-/// The addresses with an opt-out that the anchor of their link may lack.
+/// The addresses with an opt-out that the anchor of a link may lack, each with these links' strands.
 fn refused_addresses(
     view: &View<'_>,
     workspace: &Workspace,
     links: &[AddressLink],
-) -> Result<BTreeSet<IdentifierId>, StorageError> {
+) -> Result<BTreeMap<IdentifierId, Vec<StrandId>>, StorageError> {
     let rollup = |anchor| RollupId { workspace: workspace.id, anchor, day: None }.key();
     // Few addresses are anchors at all.
     let keys = Vec::from_iter(links.iter().map(|link| rollup(link.address)));
     let are_anchors = view.multi_contains(&keys)?;
-    let mut refused = BTreeSet::new();
+    let mut refused: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (link, _) in links.iter().zip(are_anchors).filter(|(_, is_anchor)| *is_anchor) {
         let is_lacking = |purpose: &str, time, is_proved| {
             // Only the graph knows where the customers of a guest's address keep their copies.
@@ -226,7 +242,7 @@ fn refused_addresses(
             Ok(!has_opt_out(&own, purpose, time, is_proved) && !has_lifted(&own, purpose, time))
         };
         if !StoredOptOut::all(view, workspace, link.address, is_lacking)?.is_empty() {
-            refused.insert(link.address);
+            refused.entry(link.address).or_default().push(link.strand);
         }
     }
     Ok(refused)
@@ -254,9 +270,9 @@ impl Ingest {
             let read = self.query.read_for_write(caller, |context| {
                 let mut copies = Vec::new();
                 while copies.len() < READ_COPIES_MAX
-                    && let Some(address) = addresses.pop_first()
+                    && let Some((address, strands)) = addresses.pop_first()
                 {
-                    copies.extend(stored_copies(context, address)?);
+                    copies.extend(copies_after(context, address, &strands)?);
                 }
                 Ok((copies, addresses))
             });

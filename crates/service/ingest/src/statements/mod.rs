@@ -25,7 +25,7 @@ use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{Browser, FactEvent, Flags, Identifier, Identifiers, Interaction, Trust};
-use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext};
+use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext, SharersPage};
 use acquaint_replica::rollups;
 use futures::future::BoxFuture;
 use serde_json::json;
@@ -55,10 +55,12 @@ struct Receivers {
     is_new: bool,
     /// The further customers of the address of a refusal.
     others: Vec<Addressee>,
-    /// The number of all its customers, if it is shared or claimed.
+    /// The number of all its customers, if it is shared or claimed, and one page has them.
     customers: Option<usize>,
     /// The limit that has left some out, in words.
     omission: Option<String>,
+    /// The further customers of a crowd.
+    next: Option<SharersPage>,
     /// The address of a refusal that holds for all its customers.
     address: Option<Identifiers>,
     /// The browser of an unproved decision that is stored under another identifier.
@@ -74,18 +76,20 @@ impl Receivers {
             others,
             customers: None,
             omission: None,
+            next: None,
             address: None,
             browser: None,
         }
     }
 
     /// The receivers of a refusal by an address.
-    fn all(address: Addressee, Holders { owner, others, omission }: Holders) -> Self {
+    fn all(address: Addressee, Holders { owner, others, omission, next }: Holders) -> Self {
         let is_plain = owner.is_some() && others.is_empty();
-        let customers = (!is_plain).then_some(others.len() + usize::from(owner.is_some()));
+        let customers =
+            (!is_plain && next.is_none()).then_some(others.len() + usize::from(owner.is_some()));
         let identifiers = Some(address.identifiers.clone());
         let first = owner.map_or(address, |(_, owner)| owner);
-        Self { others, customers, omission, address: identifiers, ..Self::one(first, false) }
+        Self { others, customers, omission, next, address: identifiers, ..Self::one(first, false) }
     }
 }
 
@@ -152,8 +156,9 @@ impl Ingest {
             let earlier = own_call.earlier(context, &own_draft, &receivers.first.identifiers)?;
             Ok((receivers, earlier))
         };
-        let (Receivers { first, is_new, others, customers, omission, address, browser }, earlier) =
-            self.query.read_for_write(caller, read).await?;
+        let (receivers, earlier) = self.query.read_for_write(caller, read).await?;
+        let Receivers { first, is_new, others, customers, omission, next, address, browser } =
+            receivers;
         let created = earlier.map_or(is_new && !caller.is_public(), |earlier| earlier.created);
         draft.message_id = call.id(created);
         // A duplicate is planned again, because its copies may not all be stored.
@@ -172,17 +177,25 @@ impl Ingest {
         if let Some(address) = &address {
             plan.add_address(address);
         }
-        // A public key must not learn who is a customer.
-        let is_told = !caller.is_public();
-        let customers = customers.filter(|_| is_told);
-        let limit = omission.or(first.is_claimed.then(|| CLAIMED.to_owned())).filter(|_| is_told);
+        let crowd = next.and_then(|page| {
+            Some(Refusal::of_any(&workspace, 0, plan.interactions.first()?)?.continued_at(page))
+        });
         let replaced = self.visible_preferences(caller, &key, &plan.replaced).await;
-        let report =
+        let mut report =
             self.store_statements(caller, &normalizer, plan.interactions, &mut permit).await?;
         if report.verdicts.first().is_some_and(|one| one.reason == Some(RejectReason::Erased)) {
             let message = "the key names an erased person: nothing is stored";
             return Err(Error::refused(ErrorCode::IdentifierBlocked, message));
         }
+        if let Some(refusal) = crowd {
+            Box::pin(self.pass_on(caller, &normalizer, vec![refusal], &mut permit, &mut report))
+                .await?;
+        }
+        // A public key must not learn who is a customer.
+        let is_told = !caller.is_public();
+        let customers = customers.filter(|_| is_told);
+        let omission = omission.or_else(|| report.verdicts.first()?.detail.clone());
+        let limit = omission.or(first.is_claimed.then(|| CLAIMED.to_owned())).filter(|_| is_told);
         let is_kept_apart =
             report.verdicts.first().is_some_and(|one| one.notes.contains(&Note::KeptApart));
         // Nothing else keeps a trusted statement apart.

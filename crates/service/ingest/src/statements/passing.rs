@@ -38,6 +38,11 @@ impl Found {
             found.omissions.extend(copies.omission.map(|limit| (refusal.index, limit)));
             found.copies.extend(copies.interactions);
             found.indexes.resize(found.copies.len(), refusal.index);
+            if refusal.has_pages() {
+                found.rest.push(refusal);
+                // A page has folded many profiles, so the next one gets a read of its own.
+                break;
+            }
         }
         Ok(found)
     }

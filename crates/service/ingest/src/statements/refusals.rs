@@ -3,8 +3,8 @@
 //! - A refusal by an address is copied to each customer who has or claims the address. A copy has
 //!   the time of the refusal, and not the address. Its id follows from its content, so neither a
 //!   retry nor a sweep adds one.
-//! - A past visit speaks for its visitor alone. Copies depend on the customers that are known at
-//!   arrival, so they would make the history of a site depend on the order of its import.
+//! - A past visit and a banner are copied only if their address has further customers. The history
+//!   of a site has many of them, and the only customer of an address has the message itself.
 //! - A grant that is later than the present shows that a clock is or was wrong. A refusal that
 //!   arrives meanwhile gets a copy that ranks after it.
 //! - An undated line of an import has the id of every equal line before it. Its refusal is stated
@@ -21,7 +21,7 @@ use acquaint_profile::{
     Browser, Flags, Identifier, Identifiers, Interaction, Kind, MARKETING, MessageId, Trust, Value,
     purpose_key, same_purpose,
 };
-use acquaint_query::{Addressee, Holders, ReadContext};
+use acquaint_query::{Addressee, Holders, ReadContext, SharersPage};
 use acquaint_replica::rollups::rollup_in;
 
 use super::plan::{LOGIN, after_all, new_id, under_address};
@@ -49,6 +49,10 @@ pub(crate) struct Refusal {
     purposes: Vec<String>,
     /// Whether it speaks for an address or a device, and not for a login or a past visit.
     is_by_address: bool,
+    /// Whether it is a past visit or a banner, which speaks for an address with several customers.
+    is_for_sharers: bool,
+    /// The pages of customers that lack their copies yet, each with its purposes.
+    pages: Vec<(SharersPage, Vec<String>)>,
     /// Whether the message is an undated line, so that a duplicate can be a new refusal.
     is_renewable: bool,
     /// Whether the message was stored before, possibly with another time.
@@ -102,7 +106,22 @@ impl Refusal {
         if let Some(browser) = browser {
             draft.set_stated_browser(browser);
         }
-        Some(Self { index, draft, purposes, is_by_address, is_renewable, is_duplicate: false })
+        let anchor = message.identifiers.anchor();
+        let is_for_sharers = !is_by_address
+            && anchor.namespace.as_str() != LOGIN
+            && Browser::of(anchor).is_none()
+            && (is_event_of_refusal(workspace, message)
+                || message.tracked_event().is_some_and(is_banner));
+        Some(Self {
+            index,
+            draft,
+            purposes,
+            is_by_address,
+            is_for_sharers,
+            pages: Vec::new(),
+            is_renewable,
+            is_duplicate: false,
+        })
     }
 
     /// Records the verdict on the message.
@@ -111,13 +130,34 @@ impl Refusal {
         self.is_renewable &= is_duplicate;
     }
 
-    /// Whether the message speaks for an address or a device.
+    /// Whether the message can speak for an address or a device.
     pub(super) fn is_by_address(&self) -> bool {
-        self.is_by_address
+        self.is_by_address || self.is_for_sharers
+    }
+
+    /// Whether the customers of its address get copies.
+    pub(super) fn reaches(&self, holders: &Holders) -> bool {
+        self.is_by_address || !holders.others.is_empty() || holders.next.is_some()
+    }
+
+    /// The refusal of a statement, whose plan has had the customers before this page.
+    pub(super) fn continued_at(mut self, page: SharersPage) -> Self {
+        self.pages.push((page, self.purposes.clone()));
+        self
+    }
+
+    /// Whether further customers lack their copies.
+    pub(super) fn has_pages(&self) -> bool {
+        !self.pages.is_empty()
     }
 
     /// The interactions that put the refusals of a message in force, and keep them there.
     pub(super) fn copies(&mut self, context: &ReadContext<'_>) -> Result<Copies, Error> {
+        let mut copies = Copies::default();
+        if let Some((page, purposes)) = self.pages.pop() {
+            self.copy_to_all(context.further_holders(page)?, purposes, &mut copies);
+            return Ok(copies);
+        }
         if self.is_duplicate && !self.is_renewable {
             // A retry without a timestamp has a later time, which would outrank a grant since.
             let Some(time) = stored_time(context, &self.draft)? else {
@@ -125,7 +165,6 @@ impl Refusal {
             };
             self.draft.time = time;
         }
-        let mut copies = Copies::default();
         let addresses = self.addresses(context)?;
         if addresses.is_empty() {
             match context.addressee(&self.key()) {
@@ -136,21 +175,28 @@ impl Refusal {
                 Err(error) => return Err(error),
             }
         }
-        copies.interactions.extend(self.copies_under_numbers(context)?);
+        if self.is_by_address {
+            copies.interactions.extend(self.copies_under_numbers(context)?);
+        }
         for (address, purposes) in addresses {
-            let holders = match context.holders(address) {
-                Err(Error::Shared { message, .. }) => {
-                    Holders { omission: Some(message), ..Holders::default() }
-                }
-                holders => holders?,
-            };
-            copies.omission = copies.omission.or(holders.omission);
-            let owner = holders.owner.map(|(_, owner)| self.for_owner(owner));
-            for customer in owner.iter().chain(&holders.others) {
-                self.copy_to(customer, &purposes, &mut copies.interactions);
+            let mut holders = context.holders(address)?;
+            if !self.reaches(&holders) {
+                // The owner still needs a copy that ranks after the grant of a wrong clock.
+                holders.owner.iter_mut().for_each(|(_, owner)| owner.lasting.clear());
             }
+            self.copy_to_all(holders, purposes, &mut copies);
         }
         Ok(copies)
+    }
+
+    fn copy_to_all(&mut self, holders: Holders, purposes: Vec<String>, copies: &mut Copies) {
+        let Holders { owner, others, omission, next } = holders;
+        copies.omission = copies.omission.take().or(omission);
+        let owner = owner.map(|(_, owner)| self.for_owner(owner));
+        for customer in owner.iter().chain(&others) {
+            self.copy_to(customer, &purposes, &mut copies.interactions);
+        }
+        self.pages.extend(next.map(|page| (page, purposes)));
     }
 
     /// The addresses that the message refuses by, each with its purposes.
@@ -158,9 +204,10 @@ impl Refusal {
         &self,
         context: &ReadContext<'_>,
     ) -> Result<Vec<(acquaint_identity::KeyId, Vec<String>)>, Error> {
-        let Some(anchor) = context.address(&self.key())?.filter(|_| self.is_by_address) else {
+        let Some(anchor) = context.address(&self.key())? else { return Ok(Vec::new()) };
+        if !(self.is_by_address || self.is_for_sharers && context.may_have_sharers(anchor)?) {
             return Ok(Vec::new());
-        };
+        }
         let mut addresses = vec![(anchor, self.purposes.clone())];
         for (phone, purposes) in self.further_numbers() {
             addresses.extend(context.place_in_graph(phone).map(|(_, vertex)| (vertex, purposes)));

@@ -8,14 +8,15 @@
 //!
 //! - An address can leave a profile, by a fact or by the sign-up of another person. So each
 //!   customer gets the refusal under the identifiers that their messages would then follow.
-//! - Claimants have a limit of their own, so they displace no sharer.
+//! - The sharers of a crowd come in pages. Claimants have a limit of their own, so they displace no
+//!   sharer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
 use acquaint_identity::{
-    Evidence, IdentifierId, KeyId, Lookup, Member, ProfileView, Rank, Reader, RowKey, RowPrefix,
-    RowValue, Scope, VertexRow,
+    Class, Evidence, IdentifierId, KeyId, Lookup, Member, Placement, ProfileView, Rank, Reader,
+    RowKey, RowPrefix, RowValue, Scope, VertexRow,
 };
 use acquaint_profile::{Day, Identifier, Profile, StrandId};
 
@@ -24,9 +25,11 @@ use super::claims::CLAIMANTS_MAX;
 use crate::context::ReadContext;
 use crate::fold::attribution::Attribution;
 
-/// The sharers that a refusal reaches, at most.
+/// The sharers of one page, at most.
 const SHARERS_MAX: usize = 32;
-/// The evidence rows of an address that are searched for its sharers, and as many claims.
+/// The pages that a refusal reaches, at most.
+const PAGES_MAX: usize = 256;
+/// The evidence rows of an address that one page searches for sharers, and as many claims.
 const EVIDENCE_ROWS_MAX: usize = 2_048;
 /// The identifiers of one customer under which a refusal is stored, at most.
 const PLACES_MAX: usize = 8;
@@ -40,7 +43,22 @@ pub struct Holders {
     pub others: Vec<Addressee>,
     /// The limit that has left some out, in words.
     pub omission: Option<String>,
+    /// The page with further sharers.
+    pub next: Option<SharersPage>,
 }
+
+/// A further page of the sharers of an address.
+#[derive(Clone, Copy, Debug)]
+pub struct SharersPage {
+    address: KeyId,
+    /// The last evidence row of the page before.
+    after: RowKey,
+    /// The number of earlier pages.
+    number: usize,
+}
+
+/// Customers by their ids.
+type LinkedCustomers = BTreeMap<IdentifierId, Linked>;
 
 /// A customer whose messages link an address.
 struct Linked {
@@ -50,8 +68,7 @@ struct Linked {
 }
 
 impl ReadContext<'_> {
-    /// The customers of an address, a number or a card. If it is shared by too many, the error is
-    /// [`Error::Shared`].
+    /// The customers of an address, a number or a card. Those of a crowd continue in further pages.
     pub fn holders(&self, address: KeyId) -> Result<Holders, Error> {
         let own = match self.resolve(|resolver| resolver.lookup(address))? {
             Lookup::Unknown => return Ok(Holders::default()),
@@ -63,22 +80,15 @@ impl ReadContext<'_> {
         if row.blocked_by_rule {
             return Ok(Holders::default());
         }
-        let (mut linked, omission) = self.linked(address, &row)?;
-        let mut holders = Holders { omission, ..Holders::default() };
+        let (mut linked, last) = self.linked(address, &row, None)?;
+        let next = last.map(|after| SharersPage { address, after, number: 1 });
+        let mut holders = Holders { next, ..Holders::default() };
         if let Some(view) = &own {
             let next = linked.remove(&view.canonical).map(|one| one.next).unwrap_or_default();
             let owner = self.holder(view, self.keeper_of(address)?, address, &next)?;
             holders.owner = Some((view.canonical, owner));
-        } else if let Some(message) = holders.omission {
-            return Err(Error::Shared { message, successors: None });
         }
-        for Linked { view, next } in linked.values() {
-            let sharer = self.holder(view, view.root, address, next)?;
-            // A former owner, or one who has mistyped the address once, has nothing to do with it.
-            if own.is_none() || self.still_gives(&sharer.profile, address, row.rank) {
-                holders.others.push(sharer.without_address());
-            }
-        }
+        holders.others = self.sharers(address, &linked)?;
         let claims = self.claims(address, &row, own.as_ref(), EVIDENCE_ROWS_MAX)?;
         for (sender, view) in &claims.customers {
             if !linked.contains_key(&view.canonical) {
@@ -86,43 +96,115 @@ impl ReadContext<'_> {
                 holders.others.push(claimant.without_address());
             }
         }
-        let of_claims = || too_many("profiles that claim", CLAIMANTS_MAX);
-        holders.omission = holders.omission.or_else(|| claims.has_more.then(of_claims));
+        holders.omission = claims.has_more.then(|| too_many("profiles that claim", CLAIMANTS_MAX));
         Ok(holders)
     }
 
-    /// The customers whose messages link an address, and the limit that has left some out.
+    /// The sharers of a further page.
+    pub fn further_holders(&self, page: SharersPage) -> Result<Holders, Error> {
+        let SharersPage { address, after, number } = page;
+        if number == PAGES_MAX {
+            let omission = too_many("customers with", PAGES_MAX * SHARERS_MAX);
+            return Ok(Holders { omission: Some(omission), ..Holders::default() });
+        }
+        let (linked, last) = self.linked(address, &*self.vertex_row(address)?, Some(&after))?;
+        let next = last.map(|after| SharersPage { address, after, number: number + 1 });
+        Ok(Holders { others: self.sharers(address, &linked)?, next, ..Holders::default() })
+    }
+
+    /// The customers to whom some messages have given an address, however many others have it.
+    pub fn holders_by(
+        &self,
+        address: KeyId,
+        strands: &[StrandId],
+    ) -> Result<Vec<Addressee>, Error> {
+        let (mut owners, mut linked) = (Attribution::default(), LinkedCustomers::new());
+        for strand in strands {
+            let prefix = RowPrefix::EvidenceOf(acquaint_identity::StrandId(strand.0));
+            if let Some((_, RowValue::Evidence(seen))) = self.rows().scan(&prefix, None, 1)?.first()
+            {
+                self.add_linked(address, seen, &mut owners, &mut linked)?;
+            }
+        }
+        self.sharers(address, &linked)
+    }
+
+    /// Whether an address can have a customer other than its owner. It reads one row.
+    pub fn may_have_sharers(&self, address: KeyId) -> Result<bool, Error> {
+        let Some(RowValue::Vertex(row)) = self.rows().get(&RowKey::Vertex { vertex: address })?
+        else {
+            return Ok(false);
+        };
+        let logins = |(rank, count): (&Rank, &u32)| if self.is_login(*rank) { *count } else { 0 };
+        let logins: u32 = row.neighbours.iter().chain(row.claims.iter()).map(logins).sum();
+        let has_one_owner =
+            matches!(row.placement, Placement::Profile { .. } | Placement::Owned { .. });
+        let has_claim = row.claims.keys().any(|rank| !self.is_device(*rank));
+        Ok(logins > 1 || has_claim || !has_one_owner || row.class != Class::Plain || row.blocks > 0)
+    }
+
+    /// Those of some linked customers whom a refusal by their address reaches.
+    fn sharers(&self, address: KeyId, linked: &LinkedCustomers) -> Result<Vec<Addressee>, Error> {
+        if linked.is_empty() {
+            return Ok(Vec::new());
+        }
+        let has_owner =
+            matches!(self.resolve(|resolver| resolver.lookup(address))?, Lookup::Profile(_));
+        let (rank, mut sharers) = (self.vertex_row(address)?.rank, Vec::new());
+        for Linked { view, next } in linked.values() {
+            let sharer = self.holder(view, view.root, address, next)?;
+            // A former owner, or one who has mistyped the address once, has nothing to do with it.
+            if !has_owner || self.still_gives(&sharer.profile, address, rank) {
+                sharers.push(sharer.without_address());
+            }
+        }
+        Ok(sharers)
+    }
+
+    /// A page of the customers whose messages link an address, and its last row if more can follow.
     fn linked(
         &self,
         address: KeyId,
         row: &VertexRow,
-    ) -> Result<(BTreeMap<IdentifierId, Linked>, Option<String>), Error> {
+        after: Option<&RowKey>,
+    ) -> Result<(LinkedCustomers, Option<RowKey>), Error> {
         // Less trusted evidence is left out: anybody could exceed the limits with it.
         let prefix = RowPrefix::VertexEvidenceOf(address, row.trust());
-        let found = self.rows().scan(&prefix, None, EVIDENCE_ROWS_MAX + 1)?;
-        let is_cut = found.len() > EVIDENCE_ROWS_MAX;
-        let (mut owners, mut customers) = (Attribution::default(), BTreeMap::new());
-        for (key, _) in found {
-            let RowKey::VertexEvidence { strand, source, .. } = key else { continue };
-            let Some(RowValue::Evidence(seen)) =
-                self.rows().get(&RowKey::Evidence { strand, source })?
-            else {
-                continue;
-            };
-            let Some(id) = self.customer_of(&seen, &mut owners)? else { continue };
-            if !customers.contains_key(&id) {
-                let Some(view) = self.customer(id)? else { continue };
-                if customers.len() == SHARERS_MAX {
-                    return Ok((customers, Some(too_many("customers with", SHARERS_MAX))));
-                }
-                customers.insert(id, Linked { view, next: BTreeSet::new() });
+        let found = self.rows().scan(&prefix, after, EVIDENCE_ROWS_MAX + 1)?;
+        let (mut owners, mut customers) = (Attribution::default(), LinkedCustomers::new());
+        for (read, (key, _)) in (1..).zip(&found) {
+            if let RowKey::VertexEvidence { strand, source, .. } = *key
+                && let Some(RowValue::Evidence(seen)) =
+                    self.rows().get(&RowKey::Evidence { strand, source })?
+            {
+                self.add_linked(address, &seen, &mut owners, &mut customers)?;
             }
-            if let Some(Linked { view, next }) = customers.get_mut(&id) {
-                next.extend(next_member(view, address, &seen));
+            let is_full = customers.len() == SHARERS_MAX || read == EVIDENCE_ROWS_MAX;
+            if is_full && read < found.len() {
+                return Ok((customers, Some(*key)));
             }
         }
-        let omission = || too_many("combinations of identifiers with", EVIDENCE_ROWS_MAX);
-        Ok((customers, is_cut.then(omission)))
+        Ok((customers, None))
+    }
+
+    /// Adds the customer of some evidence that has an address.
+    fn add_linked(
+        &self,
+        address: KeyId,
+        seen: &Evidence,
+        owners: &mut Attribution,
+        customers: &mut LinkedCustomers,
+    ) -> Result<(), Error> {
+        let Some(id) = self.customer_of(seen, owners)? else { return Ok(()) };
+        if !customers.contains_key(&id)
+            && let Some(view) = self.customer(id)?
+        {
+            customers.insert(id, Linked { view, next: BTreeSet::new() });
+        }
+        if let Some(Linked { view, next }) = customers.get_mut(&id) {
+            next.extend(next_member(view, address, seen));
+        }
+        Ok(())
     }
 
     /// The profile of the latest message of some evidence.

@@ -34,7 +34,7 @@ use crate::threads::names_sharers;
 
 pub use claimants::Claimants;
 pub use claims::CLAIMANTS_MAX;
-pub use holders::Holders;
+pub use holders::{Holders, SharersPage};
 pub use reach::Reach;
 
 /// A customer as the subject of a statement.

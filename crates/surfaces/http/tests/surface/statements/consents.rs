@@ -143,34 +143,56 @@ async fn a_refusal_by_a_shared_address_reaches_its_customers() {
         assert_eq!(both().await, [true; 2]);
     }
 
-    for number in 0..31 {
-        surface.identify(&format!("u{number}"), json!({"phone": PHONE})).await;
+    let crowd = Vec::from_iter((0..70).map(|number| format!("u{number}")));
+    for user in &crowd {
+        surface.identify(user, json!({"phone": PHONE})).await;
     }
-    let crowd = surface.decide(&format!("phone:{PHONE}"), false).await;
-    assert!(crowd.status == 409 && crowd.text.contains("exceeds limit 32"), "{crowd:?}");
-    let verdicts = surface.batch(BASIC, &[with(stop, json!({"messageId": "again"}))]).await;
-    assert_eq!(verdicts[0]["notes"], json!(["fact_not_taken"]));
-    assert_eq!(both().await, [true; 2]);
+    for is_statement in [true, false] {
+        let grants = crowd.iter().map(|user| decision(true, json!({"userId": user})));
+        surface.batch(BASIC, &Vec::from_iter(grants)).await;
+        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
+        if is_statement {
+            assert_eq!(surface.decide(&format!("phone:{PHONE}"), false).await.status, 200);
+        } else {
+            surface.batch(BASIC, &[with(stop.clone(), json!({"messageId": "again"}))]).await;
+        }
+        for user in &crowd {
+            assert_eq!(surface.granted(&format!("user_id:{user}")).await, false, "{user}");
+        }
+    }
+    for user in ["v1", "v2", "v3", "v4", "v5", "v6"] {
+        surface.identify(user, json!({"phone": PHONE})).await;
+        assert_eq!(surface.granted(&format!("user_id:{user}")).await, false, "{user}");
+    }
 }
 
 #[tokio::test]
-async fn a_past_visit_refuses_for_its_visitor_alone() {
-    for (channel, age, is_copied) in
-        [("web", 9, true), ("web", 2 * DAY, false), ("sms", 2 * DAY, true)]
-    {
-        let surface = Surface::open().await;
-        let email = "home@example.com";
-        for name in ["Greta", "Paul"] {
-            let login = json!({"userId": name, "anonymousId": format!("browser-{name}"),
-                "timestamp": ago(3 * DAY)});
-            let traits = json!({"type": "identify", "traits": {"firstName": name, "email": email}});
-            surface.batch(BASIC, &[with(traits, login.clone()), decision(true, login)]).await;
+async fn a_past_visit_and_a_banner_reach_all_customers_of_their_address() {
+    let banner = json!({"event": "Segment Consent Preference Updated", "properties": {}});
+    for (age, members) in [(9, json!({})), (2 * DAY, json!({})), (9, banner)] {
+        for is_first in [true, false] {
+            let surface = Surface::open().await;
+            let email = "home@example.com";
+            let context =
+                with(json!({"channel": "web", "traits": {"email": email}}), categories(false));
+            let visit =
+                json!({"anonymousId": "browser-Greta", "timestamp": ago(age), "context": context});
+            let mut batches = vec![vec![decision(false, with(visit, members.clone()))]];
+            for name in ["Greta", "Paul"] {
+                let login = json!({"userId": name, "anonymousId": format!("browser-{name}"),
+                    "timestamp": ago(3 * DAY)});
+                let traits =
+                    json!({"type": "identify", "traits": {"firstName": name, "email": email}});
+                batches.push(vec![with(traits, login.clone()), decision(true, login)]);
+            }
+            batches.rotate_left(usize::from(!is_first));
+            for batch in batches {
+                surface.batch(BASIC, &batch).await;
+            }
+            for key in ["user_id:Greta", "user_id:Paul"] {
+                assert_eq!(surface.granted(key).await, false, "{key} {age} {members} {is_first}");
+            }
         }
-        let visit = json!({"anonymousId": "browser-Greta", "timestamp": ago(age),
-            "context": {"channel": channel, "traits": {"email": email}}});
-        surface.batch(BASIC, &[decision(false, visit)]).await;
-        assert_eq!(surface.granted("user_id:Greta").await, false, "{channel} {age}");
-        assert_eq!(surface.granted("user_id:Paul").await, !is_copied, "{channel} {age}");
     }
 }
 
