@@ -1,5 +1,6 @@
 //! The steps of a request with messages.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -188,8 +189,7 @@ impl Ingest {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }
         let refusals = std::mem::take(&mut request.refusals);
-        let links = std::mem::take(&mut request.links);
-        let mut report = if normalizer.may_restore && request.has_recorded {
+        let (mut report, links) = if normalizer.may_restore && request.has_recorded {
             self.check_restored(&request.entries)?;
             // It is boxed to keep the future of other requests small.
             let restored =
@@ -213,7 +213,8 @@ impl Ingest {
         configured.iter().any(|one| one.email_in_properties && one.name == workspace)
     }
 
-    /// Stores the entries of a request, and completes its verdicts.
+    /// Stores the entries of a request, and completes its verdicts. Returns those of its links too
+    /// that can have given an address to a customer.
     pub(crate) async fn commit(
         &self,
         caller: &Caller,
@@ -221,8 +222,8 @@ impl Ingest {
         request: NormalizedRequest,
         permit: &mut Permit<'_>,
         options: &IngestOptions,
-    ) -> Result<Report, Error> {
-        let NormalizedRequest { entries, mut verdicts, .. } = request;
+    ) -> Result<(Report, Vec<AddressLink>), Error> {
+        let NormalizedRequest { entries, mut verdicts, mut links, .. } = request;
         let workspace = normalizer.workspace;
         let deadline = tokio::time::Instant::now() + self.local.wait_max();
         permit.confirm(caller, &entries, options.ack).await?;
@@ -239,11 +240,18 @@ impl Ingest {
                 }));
             }
         };
+        // A duplicate is no known message: the copies of its first attempt can be missing.
+        let mut known = BTreeSet::new();
         for entry in done {
             for (index, outcome) in entry.indexes.into_iter().zip(entry.outcomes) {
+                let has_evidence = outcome.outbox.is_some_and(|row| row.index >= entry.index);
+                if !links.is_empty() && !has_evidence && !outcome.duplicate {
+                    known.insert(index);
+                }
                 conclude(&mut verdicts[index], outcome);
             }
         }
+        links.retain(|link| link.is_news(&known));
         // Nobody has sent the copies of an opt-out.
         let is_copy = |id: &String| id.starts_with(MessageId::COPY);
         let sent = || verdicts.iter().filter(|one| !one.message_id.as_ref().is_some_and(is_copy));
@@ -255,7 +263,7 @@ impl Ingest {
             tracing::error!(%error, "cannot count the messages of a source");
         }
         permit.pace(deadline).await;
-        Ok(Report { verdicts, position })
+        Ok((Report { verdicts, position }, links))
     }
 
     /// The entries of a new request, with the limits in force.
@@ -414,7 +422,7 @@ fn normalize(
             }
             if !is_recorded {
                 let (workspace, links) = (normalizer.workspace, &mut request.links);
-                AddressLink::add_all(workspace, &normalized.message, &consents, links);
+                AddressLink::add_all(workspace, index, &normalized.message, &consents, links);
             }
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);

@@ -13,7 +13,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Consent, Consents, Entry, Latest, Rollup, Sample, StatementKey};
-use crate::{Browser, Flags, Interaction, Monoid, Trust};
+use crate::{Browser, Flags, Interaction, MessageId, Monoid, Trust};
 
 /// The maximum number of browsers whose opt-outs of a purpose are kept, and as many for grants.
 pub const BROWSERS_MAX: usize = 8;
@@ -105,7 +105,10 @@ impl Rollup {
             _ => Decider { subject: interaction.stated_browser(), public: false },
         };
         let is_proved = decider == Decider::PROVED;
-        let is_by_address = anchor.namespace.as_str() != LOGIN;
+        // A copy for one customer must not hide the opt-out that holds for all.
+        let id = &interaction.message_id;
+        let is_for_one = id.is(MessageId::COPY) && !id.is(MessageId::ADDRESS_COPY);
+        let is_by_address = anchor.namespace.as_str() != LOGIN && !is_for_one;
         for (key, entry) in &self.consents.entries {
             if !is_proved || is_by_address && entry.value == Consent::Refused {
                 self.decisions.add(&key.subject, &decider, entry);

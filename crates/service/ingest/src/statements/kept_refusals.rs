@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_access::{Caller, Workspace};
 use acquaint_api::tracking::Report;
 use acquaint_error::Error;
-use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts, StatementKey};
+use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts};
 use acquaint_profile::{
     Form, IdentifierId, Interaction, MessageId, Monoid, Rollup, StrandId, Strength, Timestamp,
-    WorkspaceId,
+    Trust, WorkspaceId, same_purpose,
 };
 use acquaint_query::{Attribution, ReadContext};
 use acquaint_storage::command::IngestMessage;
@@ -38,12 +38,19 @@ pub(crate) struct AddressLink {
     address: IdentifierId,
     anchor: IdentifierId,
     strand: StrandId,
+    /// The index of the message in its request.
+    index: usize,
+    /// Whether the message can make a customer reachable: it has a grant, or is from an import.
+    may_grant: bool,
+    /// Whether it reports a grant as it is made, or has an opt-out under the address itself.
+    is_decision: bool,
 }
 
 impl AddressLink {
     /// Adds the links of a message. Most messages have none.
     pub(crate) fn add_all(
         workspace: &Workspace,
+        index: usize,
         message: &IngestMessage,
         consents: &Consents,
         links: &mut Vec<Self>,
@@ -65,8 +72,24 @@ impl AddressLink {
             let common = if is_common { None } else { workspace.matching_id(identifier) };
             let spellings = common.into_iter().chain([IdentifierId(hashed.id.0)]);
             let IngestMessage { anchor, strand, .. } = *message;
-            links.extend(spellings.map(|address| Self { address, anchor, strand }));
+            let may_grant =
+                consents.has_grant || message.interaction.message_id.is(MessageId::LINE);
+            let is_grant = consents.has_grant && consents.are_live;
+            links.extend(spellings.map(|address| Self {
+                address,
+                anchor,
+                strand,
+                index,
+                may_grant,
+                is_decision: is_grant || consents.has_refusal && address == anchor,
+            }));
         }
+    }
+
+    /// Whether its customers can lack a copy. `known` has the messages that have added no evidence,
+    /// and so have given no address to anybody.
+    pub(crate) fn is_news(&self, known: &BTreeSet<usize>) -> bool {
+        self.is_decision || !known.contains(&self.index)
     }
 }
 
@@ -91,7 +114,7 @@ impl StoredOptOut {
         for (purpose, entry, is_proved) in BTreeSet::from_iter(rollup.opt_outs()) {
             if is_wanted(purpose, entry.time, is_proved)?
                 && let Some(row) = interaction_of(view, workspace.id, address, entry)?
-                && let Some(refusal) = Refusal::of(workspace, 0, &row.interaction)
+                && let Some(refusal) = Refusal::of_any(workspace, 0, &row.interaction)
                 && refusal.is_by_address()
             {
                 let (purpose, time) = (purpose.clone(), entry.time);
@@ -193,7 +216,7 @@ fn consents_under(
 
 /// Whether a rollup has a copy of an opt-out, or a later opt-out that is at least as hard to lift.
 fn has_opt_out(rollup: &Rollup, purpose: &str, time: Timestamp, is_proved: bool) -> bool {
-    let mut same = rollup.opt_outs().filter(|(own, ..)| *own == purpose);
+    let mut same = rollup.opt_outs().filter(|(own, ..)| same_purpose(own, purpose));
     same.any(|(_, entry, has_proof)| match has_proof {
         true => entry.time >= time,
         false => entry.time == time && !is_proved,
@@ -202,9 +225,10 @@ fn has_opt_out(rollup: &Rollup, purpose: &str, time: Timestamp, is_proved: bool)
 
 /// Whether a rollup has a proved grant that lifts an opt-out of this time.
 fn has_lifted(rollup: &Rollup, purpose: &str, time: Timestamp) -> bool {
-    let key = StatementKey { subject: purpose.to_owned(), public: false };
-    let held = rollup.consents.entries.get(&key);
-    held.is_some_and(|held| held.time > time && !matches!(held.value, Consent::Doubtful(_)))
+    rollup.consents.entries.iter().any(|(key, held)| {
+        let is_later = held.time > time && !matches!(held.value, Consent::Doubtful(_));
+        is_later && !key.public && same_purpose(&key.subject, purpose)
+    })
 }
 
 /// The interaction that an entry of a rollup comes from.
@@ -248,6 +272,17 @@ fn refused_addresses(
     Ok(refused)
 }
 
+/// Makes a copy the unproved opt-out of the page that has claimed the address. Anybody can claim
+/// one for any login, so an operator must be able to take the copy back.
+fn attribute_to_page(copy: &mut Interaction, page: &Normalizer<'_>) {
+    let origin = format!("{}\n{}", copy.message_id, page.source);
+    copy.message_id = MessageId::derived_as(MessageId::COPY, origin.as_bytes());
+    page.source.clone_into(&mut copy.source);
+    copy.trust = Trust::Public;
+    copy.received = page.received;
+    copy.set_import_run(None);
+}
+
 impl Ingest {
     /// Gives the customers of the addresses in a stored request the opt-outs of these addresses.
     pub(crate) async fn keep_refusals(
@@ -258,8 +293,14 @@ impl Ingest {
         permit: &mut Permit<'_>,
         report: &mut Report,
     ) -> Result<(), Error> {
+        // Another node may have acknowledged the opt-out a moment ago.
+        if !caller.is_public() && links.iter().any(|link| link.may_grant) {
+            self.local.barrier().await.map_err(undetermined)?;
+        }
         links.sort_unstable();
-        links.dedup();
+        links.dedup_by_key(|link| (link.address, link.anchor, link.strand));
+        let claimed = links.iter().filter(|link| caller.is_public() && link.anchor != link.address);
+        let claimants = BTreeSet::from_iter(claimed.map(|link| link.anchor));
         let workspace = self.local.workspace(caller.workspace)?;
         let read = self.local.read_rows(move |view| refused_addresses(view, &workspace, &links));
         let mut addresses = read.await.map_err(undetermined)?;
@@ -276,8 +317,13 @@ impl Ingest {
                 }
                 Ok((copies, addresses))
             });
-            let copies;
+            let mut copies;
             (copies, addresses) = read.await.map_err(undetermined)?;
+            for copy in &mut copies {
+                if claimants.contains(&copy.identifiers.anchor().id(&normalizer.workspace.secret)) {
+                    attribute_to_page(copy, normalizer);
+                }
+            }
             if !copies.is_empty() {
                 let stored = self.store_statements(caller, normalizer, copies, permit).await;
                 report.position.groups.extend(stored.map_err(undetermined)?.position.groups);

@@ -262,7 +262,8 @@ impl Ingest {
         permit.grow_to(entries.bytes())?;
         let request =
             NormalizedRequest { entries: entries.finish(), verdicts, ..Default::default() };
-        self.commit(caller, normalizer, request, permit, &IngestOptions::default()).await
+        let options = IngestOptions::default();
+        Ok(self.commit(caller, normalizer, request, permit, &options).await?.0)
     }
 }
 

@@ -49,7 +49,7 @@ pub(crate) struct Refusal {
     purposes: Vec<String>,
     /// Whether it speaks for an address or a device, and not for a login or a past visit.
     is_by_address: bool,
-    /// Whether it is a past visit or a banner, which speaks for an address with several customers.
+    /// Whether it speaks for its address only if this has several customers, as a past visit does.
     is_for_sharers: bool,
     /// The pages of customers that lack their copies yet, each with its purposes.
     pages: Vec<(SharersPage, Vec<String>)>,
@@ -107,11 +107,8 @@ impl Refusal {
             draft.set_stated_browser(browser);
         }
         let anchor = message.identifiers.anchor();
-        let is_for_sharers = !is_by_address
-            && anchor.namespace.as_str() != LOGIN
-            && Browser::of(anchor).is_none()
-            && (is_event_of_refusal(workspace, message)
-                || message.tracked_event().is_some_and(is_banner));
+        let is_for_sharers =
+            !is_by_address && anchor.namespace.as_str() != LOGIN && Browser::of(anchor).is_none();
         Some(Self {
             index,
             draft,

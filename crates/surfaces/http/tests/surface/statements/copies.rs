@@ -117,3 +117,47 @@ async fn copies_are_not_counted_and_a_timeline_has_the_opt_out_once() {
         assert_eq!(source["accepted"], 1, "{source}");
     }
 }
+
+#[tokio::test]
+async fn a_repeated_state_hides_no_opt_out_from_later_sharers() {
+    let (surface, address) = (Surface::open().await, json!({"email": "home@example.com"}));
+    let mut order = with(contact("shop", &address, 3), json!({"type": "track", "event": "Paid"}));
+    order["context"]["consent"] = json!({"categoryPreferences": {"ads": false}});
+    surface.batch(BASIC, &[decision(false, contact("mailer", &address, 5)), order]).await;
+    for name in COUPLE {
+        surface.grant(name).await;
+        surface.identify(name, with(json!({"firstName": name}), address.clone())).await;
+    }
+    for name in COUPLE {
+        assert_eq!(surface.granted(&format!("user_id:{name}")).await, false, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn the_copy_that_a_page_has_caused_can_be_taken_back() {
+    let surface = Surface::open().await;
+    surface.grant("ann").await;
+    surface.batch(TOKEN, &[with(stop("stop"), json!({"timestamp": ago(DAY)}))]).await;
+    let claim = json!({"type": "identify", "userId": "ann", "traits": {"phone": PHONE}});
+    surface.batch(PUBLIC, &[claim]).await;
+    assert_eq!(surface.granted("user_id:ann").await, false);
+    tokio::time::sleep(std::time::Duration::from_millis(5)).await;
+    surface.fact(json!({"kind": "revoke_opt_outs", "source": "web", "from": ago(60)})).await;
+    assert_eq!(surface.granted("user_id:ann").await, true);
+}
+
+#[tokio::test]
+async fn a_state_without_new_evidence_reaches_the_sharers_of_its_address() {
+    let (surface, address) = (Surface::open().await, json!({"email": "home@example.com"}));
+    for name in COUPLE {
+        surface.grant(name).await;
+        surface.identify(name, with(json!({"firstName": name}), address.clone())).await;
+    }
+    let mut view = with(contact("shop", &address, 3), json!({"type": "page"}));
+    surface.batch(BASIC, &[with(view.clone(), json!({"messageId": "first"}))]).await;
+    view["context"]["consent"] = json!({"categoryPreferences": {"ads": false}});
+    surface.batch(BASIC, &[view]).await;
+    for name in COUPLE {
+        assert_eq!(surface.granted(&format!("user_id:{name}")).await, false, "{name}");
+    }
+}
