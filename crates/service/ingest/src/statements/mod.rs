@@ -45,7 +45,7 @@ pub(crate) use refusals::Refusal;
 
 /// The detail of a statement under a key that only claims its customer.
 const CLAIMED: &str =
-    "only a page connects the key with its customer: the statement holds for this key alone";
+    "only a page connects the key with its customer: the statement is stored under this key alone";
 
 /// The receivers of a statement.
 struct Receivers {
@@ -79,6 +79,20 @@ impl Receivers {
             next: None,
             address: None,
             browser: None,
+        }
+    }
+
+    /// The trust with which a statement is stored. The customer's profile has the preferences of a
+    /// browser that claims her, so one for such a key must not replace that of a server. If a server
+    /// has stated preferences for the key before its claim, it can still change them.
+    fn trust_of(&self, draft: &Interaction) -> Trust {
+        use FactEvent::{PreferenceInferred, PreferenceStated};
+        let is_preference =
+            matches!(draft.fact_event(), Some(PreferenceStated | PreferenceInferred));
+        let mut own = self.first.profile.rollup.preferences.entries.keys();
+        match is_preference && self.first.is_claimed && own.all(|key| key.public) {
+            true => Trust::Public,
+            false => draft.trust,
         }
     }
 
@@ -153,10 +167,12 @@ impl Ingest {
                 return Err(Error::refused(ErrorCode::Forbidden, message));
             }
             let receivers = receivers(context, &own_key, &own_draft, creates)?;
+            let own_draft = Interaction { trust: receivers.trust_of(&own_draft), ..own_draft };
             let earlier = own_call.earlier(context, &own_draft, &receivers.first.identifiers)?;
             Ok((receivers, earlier))
         };
         let (receivers, earlier) = self.query.read_for_write(caller, read).await?;
+        draft.trust = receivers.trust_of(&draft);
         let Receivers { first, is_new, others, customers, omission, next, address, browser } =
             receivers;
         let created = earlier.map_or(is_new && !caller.is_public(), |earlier| earlier.created);
@@ -199,7 +215,7 @@ impl Ingest {
         let is_kept_apart =
             report.verdicts.first().is_some_and(|one| one.notes.contains(&Note::KeptApart));
         // Nothing else keeps a trusted statement apart.
-        let is_revoked = is_kept_apart && !caller.is_public();
+        let is_revoked = is_kept_apart && !caller.is_public() && draft.trust != Trust::Public;
         let no_effect = match is_revoked {
             true => Some(NoEffect::Revoked),
             false => plan.no_effect.or(is_kept_apart.then_some(NoEffect::KeptApart)),

@@ -103,8 +103,20 @@ async fn the_banner_of_a_backend_binds_a_claiming_cookie_both_ways() {
     surface.decide(ANN, false).await;
     assert_eq!(both().await, [json!(false), Value::Null]);
     let answer = surface.decide(cookie, true).await;
-    assert!(answer.text.contains("for this key alone"), "{answer:?}");
+    assert!(answer.text.contains("under this key alone"), "{answer:?}");
     assert_eq!(both().await, [false, true]);
+}
+
+#[tokio::test]
+async fn a_preference_for_a_claiming_cookie_replaces_none_of_the_customer() {
+    let (surface, cookie) = (Surface::open().await, "anonymous_id:cookie");
+    surface.put(TOKEN, "user_id:ann/preferences/size", json!({"value": "s"})).await;
+    surface.batch(PUBLIC, &[claim("ann", "cookie")]).await;
+    for value in ["m", "l"] {
+        surface.put(TOKEN, &format!("{cookie}/preferences/size"), json!({"value": value})).await;
+        assert_eq!(surface.profile(cookie).await["preferences"][0]["value"], value);
+        assert_eq!(surface.profile(ANN).await["preferences"][0]["value"], "s");
+    }
 }
 
 #[tokio::test]
