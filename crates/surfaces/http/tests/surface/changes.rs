@@ -104,6 +104,8 @@ async fn a_stream_continues_after_its_last_event() {
     drop(body);
     let (again, data) = next_event(&mut stream(&surface, Some(&start)).await).await;
     assert_eq!((again, &data["changes"][0]["kind"]), (end, &json!("updated")));
+    // The tasks of the dropped streams end on this thread.
+    tokio::task::yield_now().await;
 }
 
 #[tokio::test]

@@ -170,7 +170,7 @@ async fn an_export_that_nobody_reads_loses_its_place() {
     let surface = Surface::with(KEYS, options).await;
     surface.track("/v1/track", &json!({"userId": "ada", "event": "Viewed"})).await;
     let request = Request::get("/v1/export?consistency=strong");
-    let request = request.header("authorization", format!("Bearer {TOKEN}")).body(Body::empty());
+    let request = request.header("authorization", TOKEN).body(Body::empty());
     let unread = surface.router.clone().oneshot(request.unwrap()).await.unwrap();
     assert_eq!(unread.status(), 200);
     while surface.get("/v1/export").await.status == 503 {
