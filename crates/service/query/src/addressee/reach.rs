@@ -219,7 +219,10 @@ impl ReadContext<'_> {
             let is_browser = self.is_like_browser(&row);
             let is_attached = match (is_browser, row.trust()) {
                 (true, Trust::Server) => {
-                    !has_gap && !has_claims(&row) || best_step()? > Some(KeyLink::Claimed)
+                    // A mail can be forwarded, so its reader's messages are not the receiver's.
+                    let is_claimed =
+                        !row.claims.is_empty() || has_messages && !row.mails.is_empty();
+                    !has_gap && !is_claimed || best_step()? > Some(KeyLink::Claimed)
                 }
                 (false, Trust::Server) => false,
                 (false, _) if has_messages || self.is_login(member.rank) => false,

@@ -27,7 +27,7 @@ pub(crate) fn graph(context: &ReadContext<'_>, key: &ProfileKey) -> Result<Graph
     let mut subgraph = context.resolve(|resolver| resolver.subgraph(&view))?;
     let is_narrowed = context.is_narrowed(&view);
     let is_shown = |end| !is_narrowed || view.members.iter().any(|member| member.vertex == end);
-    if is_narrowed || !disclosed.shows_others() {
+    if body.own_messages_only || !disclosed.shows_others() {
         // The other ends of refused links are other customers.
         subgraph.refused.clear();
         subgraph.refused_omitted = 0;

@@ -42,8 +42,10 @@ async fn partition(surface: &Surface) -> BTreeMap<String, Value> {
 }
 
 async fn assert_present(service: &impl Service, profiles: &[PreviewedProfileBody]) {
+    // A preview has whole profiles, with the browsers in which their mails were opened.
+    let whole = ReadOptions { proof: Some(false), ..ReadOptions::default() };
     for profile in profiles {
-        match service.identifiers(&profile.id, &ReadOptions::default()).await {
+        match service.identifiers(&profile.id, &whole).await {
             Ok(found) => {
                 let keys = found.identifiers.into_iter().map(|one| {
                     format!("{}:{}", one.namespace, one.matching_key.unwrap_or(one.value))

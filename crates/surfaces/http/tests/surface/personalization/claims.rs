@@ -15,7 +15,7 @@ const ANN: &str = "user_id:ann";
 const MALLORY: &str = "user_id:mallory";
 const HER_ADDRESS: &str = "email:mallory@example.org";
 const HER_COOKIE: &str = "anonymous_id:of-mallory";
-const GUEST: &str = "email:guest@example.org";
+const GUEST: &str = "email:greta@example.org";
 /// `token-that-reads:` in base64.
 const SEGMENT_READER: &str = "Basic dG9rZW4tdGhhdC1yZWFkczo=";
 
@@ -28,7 +28,7 @@ fn order(mut sender: Value) -> Value {
 
 fn guest_order() -> Value {
     order(
-        json!({"anonymousId": "of-the-guest", "context": {"traits": {"email": "guest@example.org"}}}),
+        json!({"anonymousId": "of-the-guest", "context": {"traits": {"email": "greta@example.org"}}}),
     )
 }
 
@@ -169,7 +169,7 @@ async fn a_login_gains_no_order_by_claiming_the_address_of_a_guest() {
         let surface = shop().await;
         surface.batch(BASIC, &[guest_order()]).await;
         let guest = surface.read(GUEST).await["id"].take();
-        let claim = with_address(login("of-mallory", "mallory", is_proved), "guest@example.org");
+        let claim = with_address(login("of-mallory", "mallory", is_proved), "greta@example.org");
         surface.batch(PUBLIC, &[claim, track("mallory", "Own Event", json!({}))]).await;
         let own = surface.read(MALLORY).await;
         assert_eq!(own["claims"], json!([guest]), "{own}");
@@ -183,7 +183,7 @@ async fn a_login_gains_no_order_by_claiming_the_address_of_a_guest() {
         assert_eq!((&of_guest["id"], &of_guest["claims"]), (&guest, &json!([own["id"]])));
         assert!(!of_guest.to_string().contains("Own Event"), "{of_guest}");
         surface.assert_order(guest.as_str().unwrap(), "", true).await;
-        let found = surface.get("/v1/search?q=guest@example.org&consistency=strong").await.json();
+        let found = surface.get("/v1/search?q=greta@example.org&consistency=strong").await.json();
         assert_eq!(found["customers"][0]["id"], guest, "{found}");
         let preferences = surface.strong(READER, &format!("{GUEST}/preferences?")).await;
         assert_eq!(preferences.get("id"), None, "the feed does not name this id");

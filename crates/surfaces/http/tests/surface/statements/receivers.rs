@@ -86,7 +86,9 @@ async fn profiles(surface: &Surface, keys: &BTreeSet<String>) -> BTreeMap<String
 #[tokio::test]
 async fn a_statement_shows_at_its_key_and_at_no_other_customer() {
     let words = Vec::from_iter((0..200).map(|number| format!("word{number}x")));
-    let declared = format!("name = \"shop\"\nconsent_purposes.other = {words:?}");
+    // Some households are known only to pages, and all keys of a customer must read the same.
+    let declared =
+        format!("name = \"shop\"\ntrust_pages = true\nconsent_purposes.other = {words:?}");
     let keys = crate::KEYS.replacen("name = \"shop\"", &declared, 1);
     let surface = Surface::with(&keys, Default::default()).await;
     let ways = [
