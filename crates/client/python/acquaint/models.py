@@ -445,7 +445,9 @@ class _ConversationsPage(TypedDict):
 class ConversationsPage(_ConversationsPage, total=False):
     """A page of the conversations of a customer, latest message first."""
 
+    claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    ownMessagesOnly: bool
     tally: TallyBody
     timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
@@ -623,7 +625,7 @@ class ErasedIdentifierBody(_ErasedIdentifierBody, total=False):
 
 
 class _ErasureBody(TypedDict):
-    answers: ErasureStepBody  # The removal from answers.
+    answers: ErasureStepBody  # The removal of the profile and its interactions from answers.
     backups: ErasureStepBody  # The removal from the backup.
     counts: ErasureCounts  # The amounts.
     exceptions: list[str]  # The data that is out of reach.
@@ -631,8 +633,9 @@ class _ErasureBody(TypedDict):
     id: str  # The id that the caller chose.
     mode: ErasureMode  # The requested mode.
     nodes: list[ErasureNodeBody]  # The scrub of each node.
-    overdue: bool  # Whether an open step has passed its deadline.
+    overdue: bool  # Whether a step has missed its deadline, also if it has ended since.
     requested: str  # The time of the request.
+    search: ErasureStepBody
     status: ErasureStatus  # The status.
     workspace: str  # The name of the workspace.
 
@@ -792,6 +795,31 @@ class FactStatement7(_FactStatement7, total=False):
     """All interactions of a source are taken back, with their preferences, grants and notes."""
 
     effect: Optional[RevocationBody]
+
+
+class FactStatement8(TypedDict):
+    """A decision stays, although its evidence was erased or has expired."""
+
+    kind: Literal["safeguard"]
+    safeguard: SafeguardBody  # The decision.
+
+
+_FactStatement9 = TypedDict(
+    "_FactStatement9",
+    {
+        "from": "str",
+        "kind": "Literal[\"revoke_opt_outs\"]",
+        "source": "str",
+    },
+    total=True,
+)
+
+
+class FactStatement9(_FactStatement9, total=False):
+    """The opt-outs that a public key has sent in a period are taken back, as after its abuse."""
+
+    effect: Optional[RevocationBody]
+    to: Optional[str]  # Its end, which is not included.
 
 
 class _FieldCoverageBody(TypedDict):
@@ -1077,6 +1105,7 @@ class LookupRequest(_LookupRequest, total=False):
     after: Optional[str]  # A position that the response must include.
     fields: Optional[list[str]]  # The sections to return; by default all of them.
     interactions: int  # The number of latest interactions to return with each profile.
+    proof: Optional[bool]  # Whether a key needs proof.
     purpose: Optional[str]  # The purpose of the read.
     scope: Optional[str]  # The situation, as scopes separated by commas, narrowest first.
     topic: Optional[str]  # The only topics of the preferences, separated by commas.
@@ -1168,7 +1197,9 @@ class _MattersPage(TypedDict):
 class MattersPage(_MattersPage, total=False):
     """A page of the matters of a customer: open ones first, then by their latest change."""
 
+    claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    ownMessagesOnly: bool
     tally: TallyBody
     timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
@@ -1334,6 +1365,7 @@ class OptOutEntryBody(_OptOutEntryBody, total=False):
     """A customer in the queue of opt-outs, with their oldest such message."""
 
     claimed: bool  # Whether only a public key has reported it.
+    purposes: list[str]
 
 
 class _OptOutsBody(TypedDict):
@@ -1397,7 +1429,9 @@ class _OrdersPage(TypedDict):
 class OrdersPage(_OrdersPage, total=False):
     """A page of the orders of a customer, latest change first."""
 
+    claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    ownMessagesOnly: bool
     tally: TallyBody
     timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
@@ -1524,6 +1558,7 @@ class _PreferencesBody(TypedDict):
 class PreferencesBody(_PreferencesBody, total=False):
     """The preferences and consents in force."""
 
+    claims: list[str]  # The ids of up to 32 profiles that only a page connects with this one.
     computed: Optional[dict[str, Any]]  # The computed traits by name, if they were requested.
     defaults: dict[str, Any]  # The values of the workspace for topics without a preference.
     id: Optional[str]  # The profile id.
@@ -1579,6 +1614,7 @@ class ProfileBody(_ProfileBody, total=False):
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
     claimedBy: list[str]
     claimedGroups: list[str]
+    claims: list[str]  # The ids of up to 32 profiles that only a page connects with this one.
     computed: Optional[dict[str, Any]]  # The computed traits by name, if `fields` has `computed`.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.
     emotion: Optional[EmotionBody]
@@ -2037,9 +2073,11 @@ class TimelinePage(_TimelinePage, total=False):
     """A page of a timeline, latest first."""
 
     changes: list[TraitChangeBody]
+    claims: list[str]  # The ids of up to 32 profiles that only a page connects with this one.
     hits: list[HitBody]  # In a search, a hit for each of the interactions.
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     older: Optional[str]
+    ownMessagesOnly: bool
     tally: TallyBody
     timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool
@@ -2090,6 +2128,8 @@ class _TraitHistoryBody(TypedDict):
 class TraitHistoryBody(_TraitHistoryBody, total=False):
     """The values that a trait has had."""
 
+    claims: list[str]  # The ids of up to 32 profiles that only a page connects with this one.
+    ownMessagesOnly: bool
     rule: Optional[TraitRuleBody]
     truncated: list[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
@@ -2139,7 +2179,7 @@ class TriggerBody(TypedDict, total=False):
     backfill: bool  # Whether a new or changed definition and an import of history fire too.
     cooldown: Optional[str]
     once: bool  # Whether only the first entry of a customer fires.
-    purpose: Optional[str]  # The consent that a customer must have granted.
+    purpose: Optional[str]
 
 
 class _Verdict(TypedDict):
@@ -2240,7 +2280,7 @@ EvaluationBound = Literal["customer_interactions", "customer_work", "workspace_t
 # The statement of a fact.
 FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
-    FactStatement7,
+    FactStatement7, FactStatement8, FactStatement9,
 ]
 # The best evidence that connects the key of a request with its customer.
 KeyLink = Literal["claimed", "verified", "server"]

@@ -645,12 +645,16 @@ export interface components {
         };
         /** @description A page of the conversations of a customer, latest message first. */
         ConversationsPage: {
+            /** @description The ids of up to 32 profiles that are left out, because only a page connects them. */
+            claims?: string[];
             /** @description The entries. */
             conversations: components["schemas"]["ConversationBody"][];
             /** @description The canonical profile id. */
             id: string;
             /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
             next?: string | null;
+            /** @description Whether the key only claims a customer, and so gives only its own messages. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             tally?: components["schemas"]["TallyBody"];
@@ -924,7 +928,7 @@ export interface components {
         };
         /** @description The receipt of an erasure. It contains no identifier. */
         ErasureBody: {
-            /** @description The removal from answers. */
+            /** @description The removal of the profile and its interactions from answers. */
             answers: components["schemas"]["ErasureStepBody"];
             /** @description The removal from the backup. Without a backup, it ends with the removal of the rows. */
             backups: components["schemas"]["ErasureStepBody"];
@@ -942,10 +946,12 @@ export interface components {
             mode: components["schemas"]["ErasureMode"];
             /** @description The scrub of each node. */
             nodes: components["schemas"]["ErasureNodeBody"][];
-            /** @description Whether an open step has passed its deadline. */
+            /** @description Whether a step has missed its deadline, also if it has ended since. */
             overdue: boolean;
             /** @description The time of the request. */
             requested: string;
+            /** @description The removal of the person's addresses and numbers from all other messages. */
+            search: components["schemas"]["ErasureStepBody"];
             /** @description A compact JWS (EdDSA) whose payload is this receipt without the signature. */
             signature?: string;
             /** @description The status. */
@@ -1118,6 +1124,21 @@ export interface components {
             kind: "revoke_statements";
             /** @description The name of the key, such as that of an agent. */
             source: string;
+        } | {
+            /** @enum {string} */
+            kind: "safeguard";
+            /** @description The decision. */
+            safeguard: components["schemas"]["SafeguardBody"];
+        } | {
+            effect?: components["schemas"]["RevocationBody"] | null;
+            /** @description The start of the period in which they were received, RFC 3339. */
+            from: string;
+            /** @enum {string} */
+            kind: "revoke_opt_outs";
+            /** @description The name of the write key. */
+            source: string;
+            /** @description Its end, which is not included. The default and the latest one is now. */
+            to?: string | null;
         };
         /** @description A field of a condition among the customers that a preview has evaluated. */
         FieldCoverageBody: {
@@ -1490,6 +1511,8 @@ export interface components {
             interactions?: number;
             /** @description The keys, each `namespace:value` or a profile id. */
             keys: string[];
+            /** @description Whether a key needs proof. It can also be a parameter. */
+            proof?: boolean | null;
             /** @description The purpose of the read. It can also be a parameter. */
             purpose?: string | null;
             /**
@@ -1623,12 +1646,16 @@ export interface components {
         MatterKind: "promise" | "ticket" | "feedback";
         /** @description A page of the matters of a customer: open ones first, then by their latest change. */
         MattersPage: {
+            /** @description The ids of up to 32 profiles that are left out, because only a page connects them. */
+            claims?: string[];
             /** @description The canonical profile id. */
             id: string;
             /** @description The entries. */
             matters: components["schemas"]["MatterBody"][];
             /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
             next?: string | null;
+            /** @description Whether the key only claims a customer, and so gives only its own messages. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             tally?: components["schemas"]["TallyBody"];
@@ -1907,6 +1934,11 @@ export interface components {
             claimed?: boolean;
             /** @description The customer. */
             customer: components["schemas"]["SegmentMemberBody"];
+            /**
+             * @description The purposes to refuse if it is one: those of each medium that the words name, or else of
+             *     their channel, or else `marketing`.
+             */
+            purposes?: string[];
             /** @description The time of the message. */
             since: string;
             /**
@@ -1978,12 +2010,16 @@ export interface components {
         };
         /** @description A page of the orders of a customer, latest change first. */
         OrdersPage: {
+            /** @description The ids of up to 32 profiles that are left out, because only a page connects them. */
+            claims?: string[];
             /** @description The canonical profile id. */
             id: string;
             /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
             next?: string | null;
             /** @description The entries. */
             orders: components["schemas"]["OrderBody"][];
+            /** @description Whether the key only claims a customer, and so gives only its own messages. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             tally?: components["schemas"]["TallyBody"];
@@ -2175,6 +2211,8 @@ export interface components {
         };
         /** @description The preferences and consents in force. */
         PreferencesBody: {
+            /** @description The ids of up to 32 profiles that only a page connects with this one. They are left out. */
+            claims?: string[];
             /** @description The computed traits by name, if they were requested. */
             computed?: {
                 [key: string]: unknown;
@@ -2260,6 +2298,8 @@ export interface components {
             claimedBy?: string[];
             /** @description With `accounts`, the ids in `groups` that only public keys have sent. */
             claimedGroups?: string[];
+            /** @description The ids of up to 32 profiles that only a page connects with this one. They are left out. */
+            claims?: string[];
             /** @description The computed traits by name, if `fields` has `computed`. One without a value is null. */
             computed?: {
                 [key: string]: unknown;
@@ -3006,6 +3046,8 @@ export interface components {
              *     adds the changes that it asks for.
              */
             changes?: components["schemas"]["TraitChangeBody"][];
+            /** @description The ids of up to 32 profiles that only a page connects with this one. They are left out. */
+            claims?: string[];
             /** @description In a search, a hit for each of the interactions. */
             hits?: components["schemas"]["HitBody"][];
             /** @description The canonical profile id. */
@@ -3016,6 +3058,8 @@ export interface components {
             next?: string | null;
             /** @description The token for `page` that continues a truncated search in the older interactions. */
             older?: string | null;
+            /** @description Whether the key only claims a customer, so that the response has only its own messages. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             tally?: components["schemas"]["TallyBody"];
@@ -3072,10 +3116,14 @@ export interface components {
         };
         /** @description The values that a trait has had. */
         TraitHistoryBody: {
+            /** @description The ids of up to 32 profiles that only a page connects with this one. They are left out. */
+            claims?: string[];
             /** @description The changes, latest first. */
             history: components["schemas"]["TraitChangeBody"][];
             /** @description The canonical profile id. */
             id: string;
+            /** @description Whether the key only claims a customer, so that the response has only its own messages. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             rule?: components["schemas"]["TraitRuleBody"] | null;
@@ -3150,7 +3198,7 @@ export interface components {
             cooldown?: string | null;
             /** @description Whether only the first entry of a customer fires. */
             once?: boolean;
-            /** @description The consent that a customer must have granted. */
+            /** @description The consent that a customer must have granted, also to be in a list of the members. */
             purpose?: string | null;
         };
         /** @description The verdict on one message. */
