@@ -8,6 +8,8 @@ use acquaint_api::{Service, ServiceError};
 use acquaint_profile::same_purpose;
 use serde_json::{Value, json};
 
+const EMAIL_MARKETING: &str = "email_marketing";
+
 /// The statement of a preference.
 pub fn preference_statement(topic: &str, preference: &PreferenceRequest) -> StatementRequest {
     let event = if preference.inferred { "Preference Inferred" } else { "Preference Stated" };
@@ -48,14 +50,22 @@ pub async fn typed_consent_statement(
     purpose: &str,
     granted: bool,
 ) -> Result<StatementRequest, ServiceError> {
-    let query = ConsentPurposesQuery { check: Some(purpose.to_owned()) };
-    if let Err(unknown) = service.consent_purposes(&query).await {
-        let query = ProfileQuery { fields: vec!["consents".to_owned()], ..Default::default() };
-        let own = service.profile(key, &query).await.ok().and_then(|profile| profile.consents);
-        if !own.iter().flatten().any(|consent| same_purpose(&consent.purpose, purpose)) {
-            return Err(unknown);
-        }
+    let query = ProfileQuery { fields: vec!["consents".to_owned()], ..Default::default() };
+    let own = service.profile(key, &query).await.ok().and_then(|profile| profile.consents);
+    let own = own.unwrap_or_default();
+    let decision = |purpose: &str| {
+        own.iter().find(|one| same_purpose(&one.purpose, purpose)).map(|one| one.granted)
+    };
+    let is_decided = decision(purpose).is_some();
+    // The newsletter that such a customer gets is sent under her consent to marketing by email.
+    let means_email = !granted
+        && same_purpose(purpose, "newsletter")
+        && !is_decided
+        && decision(EMAIL_MARKETING) == Some(true);
+    if !is_decided {
+        service.consent_purposes(&ConsentPurposesQuery { check: Some(purpose.to_owned()) }).await?;
     }
+    let purpose = if means_email { EMAIL_MARKETING } else { purpose };
     Ok(consent_statement(purpose, &ConsentRequest { granted, expires_at: None }))
 }
 

@@ -1,21 +1,33 @@
 //! Asks about each consent purpose of a table that the workspace does not know. An opt-out of a
 //! mistaken purpose would leave the real one granted.
 
+use acquaint_api::experience::SegmentRequest;
 use acquaint_api::profiles::ConsentPurposesQuery;
-use acquaint_api::{ErrorCode, Service};
+use acquaint_api::{ErrorCode, ReadOptions, Service};
 use acquaint_profile::{BUILTIN_PURPOSES, same_purpose, unknown_purpose};
 
 use crate::error::Error;
 use crate::file::File;
-use crate::proposal::{MappedColumn, Question};
+use crate::proposal::{MAILING, MappedColumn, Question};
 
 /// The known purposes that a question offers as choices. `--map` can name any other.
 const CHOICES_MAX: usize = 16;
+const NEWSLETTER: &str = "newsletter";
 
 impl File {
     /// Adds a question for each unknown purpose. Without a proposal, the first one is an error.
     pub(super) async fn check_purposes(&mut self, service: &impl Service) -> Result<(), Error> {
         let mut named = self.lines.purposes();
+        // The name is built in, but the mails of the workspace may need another consent.
+        if named.iter().any(|(_, purpose)| same_purpose(purpose, NEWSLETTER))
+            && !is_granted(service, NEWSLETTER).await
+            && is_granted(service, MAILING).await
+        {
+            self.warnings.add(&format!(
+                "the file decides on {NEWSLETTER}, which the workspace does not seem to use (it has \
+                 {MAILING}); --map can name another"
+            ));
+        }
         let new = self.settings.new_purposes.iter().map(String::as_str);
         let certain = Vec::from_iter(new.chain(BUILTIN_PURPOSES));
         named.retain(|(_, purpose)| !certain.iter().any(|one| same_purpose(one, purpose)));
@@ -52,6 +64,14 @@ impl File {
         }
         Ok(())
     }
+}
+
+/// Whether the node finds a customer who has granted the purpose.
+async fn is_granted(service: &impl Service, purpose: &str) -> bool {
+    let when = Some(serde_json::json!({"consent": purpose, "is": true}));
+    let request = SegmentRequest { when, ..SegmentRequest::default() };
+    let members = service.preview_segment(&request, &ReadOptions::default()).await;
+    members.is_ok_and(|members| members.total > 0)
 }
 
 fn question(

@@ -68,7 +68,7 @@ async fn opt_out(surface: &Surface, purpose: &str) -> Result<String, String> {
 
 #[tokio::test]
 async fn a_spelling_and_marketing_refuse_on_every_surface() {
-    for refused in ["email marketing", "Marketing"] {
+    for refused in ["email marketing", "Marketing", "newsletter"] {
         let surface = shop(&["Email-Marketing"]).await;
         let policy = "[purpose.mail]\nconsent = 'emailMarketing'
             fields = ['identifiers', 'traits', 'consents.EMAIL_MARKETING']";
