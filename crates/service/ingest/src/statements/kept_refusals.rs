@@ -56,10 +56,9 @@ impl AddressLink {
         links: &mut Vec<Self>,
     ) {
         let identifiers = message.interaction.identifiers.iter().zip(&message.identifiers);
-        // Guests have no login. Their names tell them apart at the address that is their anchor.
+        // A guest has no login, and can be one of several at the address that is her anchor.
         let may_be_sharer = identifiers.len() > 1
-            && message.interaction.identifiers.anchor().namespace.as_str() != LOGIN
-            && (message.contribution.first_name.is_some() || consents.has_grant);
+            && message.interaction.identifiers.anchor().namespace.as_str() != LOGIN;
         for (identifier, hashed) in identifiers.skip(usize::from(!may_be_sharer)) {
             let spec = workspace.namespaces.iter().nth(hashed.rank.0.into());
             // Nearly every message has a device or a browser, which is no address.
