@@ -22,10 +22,25 @@ from node import HERE, Json, Node, extract, until
 
 # Its data is converted at the start.
 FIRST_RELEASE = "25b63bb"
-# Schemas of its OpenAPI document that the next release names differently. The JSON is the same.
+# Schemas of the OpenAPI document that a later release names differently. The JSON is the same.
 RENAMED = {
     "schema ExportLine.interaction.profileId": "schema ExportLineInteraction.profileId",
+    "schema ExportedFact": "schema FactBody",
+    "schema SafeguardFactBody": "schema FactBody",
+    "schema SafeguardFactBody.author": "schema FactBody.author",
+    "schema SafeguardFactBody.id": "schema FactBody.id",
+    "schema SafeguardFactBody.kind": "schema FactBody.kind",
+    "schema SafeguardFactBody.reason": "schema FactBody.reason",
+    "schema SafeguardFactBody.safeguard": "schema FactBody.safeguard",
+    "schema SafeguardFactBody.time": "schema FactBody.time",
+    "schema SafeguardKind": "schema FactBody.kind",
+    "schema SafeguardKind = safeguard": "schema FactBody.kind = safeguard",
     "schema TrackingBody": "schema TrackMessage",
+}
+# Names that have left the document on purpose.
+REMOVED = {
+    # Every export has its safeguards. The parameter is still accepted, and has no effect.
+    "route GET /v1/export safeguards",
 }
 
 
@@ -68,7 +83,7 @@ def replay(program: Path, sample: Path) -> list[str]:
             wait_for_sweeps(node)
             commands = commands_of(node)
             problems += fired_by_upgrade(node, sample)
-            names = (sample / "surface.txt").read_text().splitlines()
+            names = set((sample / "surface.txt").read_text().splitlines()) - REMOVED
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
             compare("export", export, exported(node))
             for question in read_lines(sample / "answers.ndjson"):
@@ -109,7 +124,7 @@ def replay(program: Path, sample: Path) -> list[str]:
 
 
 def exported(node: Node) -> Json:
-    """The export as it was recorded: by the command, which asks for the safeguards."""
+    """The export as it was recorded: by the command."""
     return by_name([json.loads(line) for line in node.command("export").split("\n") if line])
 
 
