@@ -9,10 +9,8 @@
 //! - The index is derived data. Its directory can be deleted, which only costs a new build.
 //! - Lookups never read it.
 
-mod claims;
 mod directory;
 mod document;
-mod erased;
 mod error;
 mod feeding;
 mod indexer;

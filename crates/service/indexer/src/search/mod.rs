@@ -1,5 +1,8 @@
 //! The search on a node, and the state of its index.
 
+mod claims;
+mod erased;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -19,9 +22,9 @@ use parking_lot::Mutex;
 use prometheus::IntGauge;
 use tokio::sync::{Notify, watch};
 
-use crate::claims::remove_claims;
+use self::claims::remove_claims;
+use self::erased::remove_erased;
 use crate::directory;
-use crate::erased::remove_erased;
 use crate::error::index_error;
 use crate::metrics::Metrics;
 use crate::queue::Queue;

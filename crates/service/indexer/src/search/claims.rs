@@ -14,7 +14,7 @@ const LEFT_OUT: &str =
 
 /// Removes them. A customer whom the query finds by one stays only if the caller follows claims:
 /// an agent would take whoever owns that address for the customer.
-pub(crate) fn remove_claims(
+pub(super) fn remove_claims(
     context: &ReadContext<'_>,
     found: &mut SearchBody,
 ) -> Result<(), Error> {

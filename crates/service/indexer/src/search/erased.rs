@@ -8,7 +8,7 @@ use acquaint_query::ReadContext;
 use acquaint_replica::LocalReplica;
 
 /// Removes the customers whose id has the mark of an erasure, and is no longer in the graph.
-pub(crate) fn remove_erased(
+pub(super) fn remove_erased(
     local: &LocalReplica,
     context: &ReadContext<'_>,
     found: &mut SearchBody,
