@@ -5,10 +5,14 @@ use serde_json::json;
 
 use crate::customer_tokens::{identify, read, token_for};
 use crate::disclosure::track;
+use crate::statements::purposes::{built, define};
 use crate::statements::{PUBLIC, ago};
 use crate::{BASIC, KEYS, Surface, TOKEN};
 
-const LISTS: [&str; 4] = [
+const MEMBERS: &str = "/v1/segments/all/members?consistency=strong";
+const LISTS: [&str; 6] = [
+    MEMBERS,
+    "/v1/segments/all/members?consistency=strong&format=csv",
     "/v1/search?q=A-1&consistency=strong",
     "/v1/queues?name=waiting&consistency=strong",
     "/v1/accounts/acme?consistency=strong",
@@ -25,6 +29,8 @@ async fn shop(keys: &str) -> Surface {
     ];
     surface.batch(BASIC, &messages).await;
     surface.batch(PUBLIC, &[identify("ann", "mallory@example.com")]).await;
+    define(&surface, "all", json!({"when": {"seen": true}})).await;
+    built(&surface, MEMBERS).await;
     surface
 }
 

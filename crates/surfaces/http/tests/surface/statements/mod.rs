@@ -6,7 +6,7 @@ mod consents;
 mod copies;
 mod lasting;
 mod preferences;
-mod purposes;
+pub(crate) mod purposes;
 mod receivers;
 mod retries;
 mod senders;

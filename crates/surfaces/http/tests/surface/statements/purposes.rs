@@ -36,12 +36,12 @@ async fn decided(surface: &Surface, granted: bool) -> String {
     Vec::from_iter(all.map(|one| one["purpose"].as_str().unwrap())).join(" ")
 }
 
-async fn define(surface: &Surface, name: &str, definition: Value) -> Answer {
+pub(crate) async fn define(surface: &Surface, name: &str, definition: Value) -> Answer {
     surface.ask(&format!("PUT /v1/segments/{name}"), TOKEN, definition.to_string()).await
 }
 
 /// A response of the evaluator, once it is complete.
-async fn built(surface: &Surface, path: &str) -> Value {
+pub(crate) async fn built(surface: &Surface, path: &str) -> Value {
     loop {
         let answer = surface.get(path).await;
         assert_eq!(answer.status, 200, "{answer:?}");
