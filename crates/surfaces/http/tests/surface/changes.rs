@@ -102,8 +102,13 @@ async fn a_stream_continues_after_its_last_event() {
     let sections = data["changes"][0]["sections"].as_array().unwrap();
     assert!(sections.contains(&json!("events")) && !sections.contains(&json!("traits")), "{data}");
     drop(body);
-    let (again, data) = next_event(&mut stream(&surface, Some(&start)).await).await;
-    assert_eq!((again, &data["changes"][0]["kind"]), (end, &json!("updated")));
+    // The logs can advance after the change, so its repetition can have a later cursor.
+    let (cursor, again) = next_event(&mut stream(&surface, Some(&start)).await).await;
+    assert_eq!(again["cursor"], cursor);
+    assert_ne!(cursor, start);
+    for member in ["kind", "new"] {
+        assert_eq!(again["changes"][0][member], data["changes"][0][member], "{again}");
+    }
     // The tasks of the dropped streams end on this thread.
     tokio::task::yield_now().await;
 }
