@@ -1,4 +1,4 @@
-//! The purposes of consents: their spellings, and those that an opt-out of `marketing` refuses.
+//! The purposes of consents: their spellings, and the further ones that an opt-out refuses.
 //!
 //! - Case, spaces, `_`, `-` and `.` do not tell purposes apart, except between two digits.
 //! - Whether a purpose is marketing is the same for all its spellings.
@@ -9,6 +9,13 @@ use serde::{Deserialize, Serialize};
 
 /// The purpose whose opt-out refuses all marketing.
 pub const MARKETING: &str = "marketing";
+
+/// The purposes whose opt-out also refuses others.
+pub const WIDE_PURPOSES: [&str; 4] = [MARKETING, "email_marketing", "advertising", "ads"];
+
+/// Each of them but `marketing`, with the purpose that it includes.
+const INCLUDED: [(&str, &str); 3] =
+    [("email_marketing", "newsletter"), ("advertising", "ads"), ("ads", "advertising")];
 
 /// The purposes that every workspace knows, by their standard names.
 pub const BUILTIN_PURPOSES: [&str; 13] = [
@@ -55,8 +62,11 @@ impl ConsentPurposes {
 
     /// Whether an opt-out of the purpose `refused` is one of `purpose`.
     pub fn covers(&self, refused: &str, purpose: &str) -> bool {
+        let is_included =
+            |(wide, part): (&str, &str)| same_purpose(refused, wide) && same_purpose(purpose, part);
         same_purpose(refused, purpose)
             || same_purpose(refused, MARKETING) && self.is_marketing(purpose)
+            || INCLUDED.into_iter().any(is_included)
     }
 
     /// Whether an opt-out of `marketing` refuses a purpose.

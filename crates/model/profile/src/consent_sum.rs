@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::rollup::{Consent, Consents, Decider, Decisions, Entry, StatementKey};
-use crate::{Browser, ConsentPurposes, MARKETING, Monoid, purpose_key, same_purpose};
+use crate::{Browser, ConsentPurposes, Monoid, WIDE_PURPOSES, purpose_key, same_purpose};
 
 /// The identifier under which a rollup is stored, as it relates to the customer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -135,7 +135,9 @@ impl ConsentSum {
             let all = BTreeSet::from_iter(proved.chain(grants.map(|(_, one)| one)).cloned());
             all.iter().for_each(|purpose| self.add_unproved(purpose, UNKNOWN, &opt_out));
         }
-        self.drop_grants_under_marketing(purposes);
+        if !self.unproved.is_empty() {
+            WIDE_PURPOSES.into_iter().for_each(|wide| self.drop_grants_under(wide, purposes));
+        }
         let is_own = |one| self.all_pages.is_some() || own_browsers.contains(&one);
         let mut without_proved = Consents::empty();
         for unproved in self.unproved.values() {
@@ -165,20 +167,20 @@ impl ConsentSum {
         self.proved
     }
 
-    /// Drops the unproved grants of each marketing purpose, unless they lift every unproved opt-out
-    /// of `marketing`. The sum has no browsers, so its reader ranks the others by their times.
-    fn drop_grants_under_marketing(&mut self, purposes: &ConsentPurposes) {
-        let Some(marketing) = self.unproved.get(MARKETING) else { return };
+    /// Drops the unproved grants of each purpose that a wide one covers, unless they lift all its
+    /// unproved opt-outs. The sum has no browsers, so its reader ranks the others by their times.
+    fn drop_grants_under(&mut self, wide: &str, purposes: &ConsentPurposes) {
+        let wide_key = purpose_key(wide);
+        let Some(of_wide) = self.unproved.get(&wide_key) else { return };
         let is_lifted_by_proof = |opt_out: &Entry<Consent>| {
-            self.proved.entries.iter().any(|(key, entry)| {
-                same_purpose(&key.subject, MARKETING) && entry.outranks(opt_out)
-            })
+            let mut proved = self.proved.entries.iter();
+            proved.any(|(key, entry)| same_purpose(&key.subject, wide) && entry.outranks(opt_out))
         };
-        let mut standing = marketing.opt_outs.clone();
-        standing.retain(|by, one| !marketing.is_lifted(by, one) && !is_lifted_by_proof(&one.0));
+        let mut standing = of_wide.opt_outs.clone();
+        standing.retain(|by, one| !of_wide.is_lifted(by, one) && !is_lifted_by_proof(&one.0));
         for (purpose, unproved) in &mut self.unproved {
-            if purpose != MARKETING
-                && purposes.is_marketing(purpose)
+            if *purpose != wide_key
+                && purposes.covers(wide, purpose)
                 && standing.iter().any(|(by, opt_out)| !unproved.is_lifted(by, opt_out))
             {
                 unproved.grants.clear();

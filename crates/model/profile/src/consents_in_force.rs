@@ -2,10 +2,10 @@
 //! made here.
 //!
 //! - The statements on all spellings of a purpose rank as those on one.
-//! - An opt-out of `marketing` that is in force is also a statement on each marketing purpose, with
-//!   its own time and trust. A grant of `marketing` is a statement on no other purpose.
+//! - An opt-out of a wide purpose, such as `marketing`, is also a statement on each purpose that it
+//!   covers, with its own time and trust, while it is in force. A grant is one on no other purpose.
 
-use crate::consent_purposes::{MARKETING, builtin_purpose, same_purpose};
+use crate::consent_purposes::{WIDE_PURPOSES, builtin_purpose, same_purpose};
 use crate::rollup::{Consent, Entry, InForce, Ranked, folded_name};
 use crate::{Profile, Timestamp};
 
@@ -51,15 +51,15 @@ impl Profile {
     /// The consent in force for each purpose that has a statement of its own, in the order of their
     /// names. Each has a contradicting statement of a public key.
     pub fn consents(&self) -> impl Iterator<Item = InForce<'_, str, Consent>> {
-        let marketing = self.marketing_opt_outs();
+        let wide = self.wide_opt_outs();
         let purposes = self.stated_purposes().into_iter();
-        purposes.filter_map(move |purpose| self.decide(purpose, marketing))
+        purposes.filter_map(move |purpose| self.decide(purpose, &wide))
     }
 
-    /// The consent in force for a purpose in any spelling. For a marketing purpose without a
-    /// statement of its own, this can be the opt-out of `marketing`.
+    /// The consent in force for a purpose in any spelling. For a purpose without a statement of its
+    /// own, this can be the opt-out of a wider one.
     pub fn consent<'a>(&'a self, purpose: &'a str) -> Option<InForce<'a, str, Consent>> {
-        self.decide(purpose, self.marketing_opt_outs())
+        self.decide(purpose, &self.wide_opt_outs())
     }
 
     /// Whether the consent in force for a purpose is granted at a time.
@@ -88,11 +88,13 @@ impl Profile {
     fn decide<'a>(
         &'a self,
         purpose: &'a str,
-        marketing: Option<Rivals<'a>>,
+        wide_opt_outs: &[(&'static str, Rivals<'a>)],
     ) -> Option<InForce<'a, str, Consent>> {
         let mut rivals = self.rivals(purpose);
-        if let Some(marketing) = marketing.filter(|_| self.purposes.is_marketing(purpose)) {
-            rivals.add_opt_outs(marketing);
+        for (wide, statements) in wide_opt_outs {
+            if self.purposes.covers(wide, purpose) {
+                rivals.add_opt_outs(*statements);
+            }
         }
         rivals.in_force(purpose)
     }
@@ -107,10 +109,13 @@ impl Profile {
         rivals
     }
 
-    /// The statements on `marketing`, if the customer refuses it.
-    fn marketing_opt_outs(&self) -> Option<Rivals<'_>> {
-        let rivals = self.rivals(MARKETING);
-        (rivals.in_force(MARKETING)?.entry.value == Consent::Refused).then_some(rivals)
+    /// The wide purposes that the customer refuses, each with the statements on it.
+    fn wide_opt_outs(&self) -> Vec<(&'static str, Rivals<'_>)> {
+        let refused = WIDE_PURPOSES.into_iter().filter_map(|wide| {
+            let rivals = self.rivals(wide);
+            (rivals.in_force(wide)?.entry.value == Consent::Refused).then_some((wide, rivals))
+        });
+        refused.collect()
     }
 
     /// One name for each purpose, in order: the standard name of a built-in purpose, and otherwise

@@ -47,8 +47,8 @@ mod value;
 mod workspace;
 
 pub use consent_purposes::{
-    BUILTIN_PURPOSES, ConsentPurposes, MARKETING, builtin_purpose, purpose_key, same_purpose,
-    unknown_purpose,
+    BUILTIN_PURPOSES, ConsentPurposes, MARKETING, WIDE_PURPOSES, builtin_purpose, purpose_key,
+    same_purpose, unknown_purpose,
 };
 pub use consent_sum::{ConsentSum, Place};
 pub use digest::{IdentifierId, KeyId, StrandId, strand_id};

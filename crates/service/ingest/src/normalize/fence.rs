@@ -9,7 +9,7 @@
 //! | is older than a mark whose identifier is only in its texts | loses the identifier |
 
 use acquaint_api::tracking::{Note, RejectReason, Rejection};
-use acquaint_profile::{Flags, Identifier, IdentifierId, MARKETING, Timestamp, purpose_key};
+use acquaint_profile::{Flags, Identifier, IdentifierId, Timestamp, WIDE_PURPOSES, purpose_key};
 use acquaint_query::erased::{in_texts, remove_from_texts};
 use acquaint_replica::{Erasures, WorkspaceErasures};
 use acquaint_storage::command::IngestMessage;
@@ -105,9 +105,8 @@ impl Normalizer<'_> {
             erased_grants::withhold(one, |purpose| {
                 // Erasures of earlier releases have the pseudonym of the spelling itself.
                 let mut names = vec![purpose_key(purpose), purpose.to_owned()];
-                if self.workspace.consent_purposes.is_marketing(purpose) {
-                    names.push(MARKETING.to_owned());
-                }
+                let covers = |wide: &&str| self.workspace.consent_purposes.covers(wide, purpose);
+                names.extend(WIDE_PURPOSES.into_iter().filter(covers).map(purpose_key));
                 let mut pseudonyms = names.iter().map(|name| self.workspace.secret.pseudonym(name));
                 pseudonyms.any(|name| ids.iter().any(|id| own.had_refused(*id, &name)))
             })?;

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::cluster::Cluster;
 use super::support::{assert_same, caller, config, ingest, lookup, open, state, until};
 
-const BOTH: [&str; 2] = ["email_marketing", "newsletter"];
+const BOTH: [&str; 2] = ["email_marketing", "weekly"];
 const NEITHER: [&str; 0] = [];
 /// The command version of the last release that reads no opt-outs.
 const EARLIER_COMMANDS: u16 = 5;
@@ -44,12 +44,11 @@ async fn swept(node: &Node) {
     until("the sweep", || !node.local.replica().has_refolds(GroupId::Anchors(0)).unwrap()).await;
 }
 
-/// A node on which the list 17 and the list `Weekly` have the purpose `newsletter`.
+/// A node on which the list 17 and the list `Weekly` have the purpose `weekly`.
 async fn open_with_lists(directory: &Path) -> Arc<Node> {
     let mut config = config(directory, 1);
     let workspace = &mut config.workspaces[0];
-    workspace.opt_outs.lists =
-        ["17", "Weekly"].map(|list| (list.into(), "newsletter".into())).into();
+    workspace.opt_outs.lists = ["17", "Weekly"].map(|list| (list.into(), "weekly".into())).into();
     workspace.aliases.events.insert("Opted Out".into(), "Unsubscribed".into());
     let node = Node::open(config).await.unwrap();
     swept(&node).await;
@@ -59,18 +58,13 @@ async fn open_with_lists(directory: &Path) -> Arc<Node> {
 /// Customers with both grants and one further event, and the purposes that they keep: without
 /// settings, and with those of [`open_with_lists`].
 const CASES: [(&str, &str, &[&str], &[&str]); 8] = [
-    ("Unsubscribed", "{}", &["newsletter"], &["newsletter"]),
-    ("unsubscribed", r#"{"list_id": 17}"#, &["newsletter"], &["email_marketing"]),
-    ("Email Unsubscribed", r#"{"listId": "9"}"#, &["newsletter"], &["newsletter"]),
-    (
-        "Unsubscribed",
-        r#"{"list_id": 9, "list_name": "Weekly"}"#,
-        &["newsletter"],
-        &["email_marketing"],
-    ),
-    ("Email Marked as Spam", "{}", &["newsletter"], &["newsletter"]),
-    ("Email Marked as Spam", r#"{"list_id": "17"}"#, &["newsletter"], &NEITHER),
-    ("Opted Out", "{}", &BOTH, &["newsletter"]),
+    ("Unsubscribed", "{}", &["weekly"], &["weekly"]),
+    ("unsubscribed", r#"{"list_id": 17}"#, &["weekly"], &["email_marketing"]),
+    ("Email Unsubscribed", r#"{"listId": "9"}"#, &["weekly"], &["weekly"]),
+    ("Unsubscribed", r#"{"list_id": 9, "list_name": "Weekly"}"#, &["weekly"], &["email_marketing"]),
+    ("Email Marked as Spam", "{}", &["weekly"], &["weekly"]),
+    ("Email Marked as Spam", r#"{"list_id": "17"}"#, &["weekly"], &NEITHER),
+    ("Opted Out", "{}", &BOTH, &["weekly"]),
     ("Email Opened", r#"{"list_id": 17}"#, &BOTH, &BOTH),
 ];
 
@@ -140,7 +134,7 @@ async fn an_opt_out_ranks_like_any_refusal() {
         "context": {"channel": "email", "traits": {"email": "home@example.com"}}});
     ingest(&node, &[by_address]).await;
     for user in ["anna", "bert"] {
-        assert_eq!(granted(&node, user).await, ["newsletter"], "{user}");
+        assert_eq!(granted(&node, user).await, ["weekly"], "{user}");
     }
     node.shutdown().await;
 }

@@ -112,6 +112,25 @@ async fn marketing_includes_lists_and_declared_purposes() {
 }
 
 #[tokio::test]
+async fn an_opt_out_ends_the_purposes_that_its_own_includes() {
+    let surface = shop(&["ads", "email_marketing", "newsletter", "sms_marketing"]).await;
+    let unsubscribed =
+        json!({"type": "track", "userId": "ada", "event": "Unsubscribed", "timestamp": ago(60)});
+    surface.batch(BASIC, &[unsubscribed]).await;
+    assert_eq!(decided(&surface, true).await, "ads sms_marketing");
+    for (purpose, granted, expected) in [
+        ("Advertising", false, "sms_marketing"),
+        ("newsletter", true, "newsletter sms_marketing"),
+        ("advertising", true, "ads advertising newsletter sms_marketing"),
+        ("ads", false, "newsletter sms_marketing"),
+    ] {
+        let path = format!("user_id:ada/consents/{purpose}");
+        surface.put(BASIC, &path, json!({"granted": granted})).await;
+        assert_eq!(decided(&surface, true).await, expected, "{purpose} {granted}");
+    }
+}
+
+#[tokio::test]
 async fn only_its_own_browser_grants_a_purpose_after_an_unproved_opt_out_of_marketing() {
     let surface = shop(&["newsletter"]).await;
     for (seconds, browser, purpose, granted, expected) in [
