@@ -3,6 +3,7 @@
 //! - `timestamp` is used unchanged, unless `sentAt` shows that the sender's clock is wrong. A
 //!   difference to our clock of up to [`CLOCK_TOLERANCE_MS`] is latency and changes nothing, so a
 //!   retry gets the same time. A larger difference is added to the time, with a flag.
+//! - An opt-out that is reported as it is made has the tolerance [`CONSENT_TOLERANCE_MS`].
 //! - The [`QUEUEING_LIBRARIES`] write `sentAt` once. For them an earlier one is a delay.
 //! - `originalTimestamp` is the uncorrected time in Segment's format. If a message has both,
 //!   `timestamp` is already corrected.
@@ -27,7 +28,7 @@ use super::consents::{Consents, is_imported, is_undated};
 const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
 /// The maximum distance of a time in the future.
 const FUTURE_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
-/// The distance in the future up to which a grant is certain: synchronized clocks differ by less.
+/// The error of a clock up to which a decision is certain: synchronized clocks differ by less.
 const CONSENT_TOLERANCE_MS: i64 = 2_000;
 
 /// The libraries that write `sentAt` when they close a batch, and keep it while they are offline.
@@ -78,8 +79,11 @@ pub(crate) fn resolve(
     let is_final = given.is_some() && message.original_timestamp.is_some();
     let delay = sent.map_or(0, |sent| received.0.saturating_sub(sent.0));
     let is_prompt = delay.saturating_abs() <= CLOCK_TOLERANCE_MS;
+    // A clock that is a little slow would put an opt-out before the grant that it ends.
+    let is_slow_opt_out = consents.are_live && consents.has_refusal && delay > CONSENT_TOLERANCE_MS;
+    let is_clock_wrong = (!is_prompt || is_slow_opt_out) && (delay < 0 || !is_queued(message));
     let mut time = stated.unwrap_or(received);
-    if stated.is_some() && !is_final && !is_prompt && (delay < 0 || !is_queued(message)) {
+    if stated.is_some() && !is_final && is_clock_wrong {
         time = Timestamp(time.0.saturating_add(delay));
         flags |= Flags::TIME_CORRECTED;
     }

@@ -57,6 +57,16 @@ async fn a_doubtful_grant_lifts_no_refusal() {
 }
 
 #[tokio::test]
+async fn an_opt_out_from_a_slow_clock_ends_the_grant_before_it() {
+    let surface = Surface::open().await;
+    surface.batch(BASIC, &[decision(true, json!({"userId": "ann", "timestamp": ago(120)}))]).await;
+    let slow = ago(240);
+    let members = json!({"userId": "ann", "anonymousId": "tab", "timestamp": slow, "sentAt": slow});
+    surface.batch(PUBLIC, &[decision(false, members)]).await;
+    assert_eq!(surface.granted("user_id:ann").await, false);
+}
+
+#[tokio::test]
 async fn of_two_anchors_at_one_time_the_refusal_holds() {
     let surface = Surface::open().await;
     let traits = json!({"email": "ada@example.com"});
