@@ -3,8 +3,7 @@
 //! - A stream has an event for each page, with the cursor as its id. Browsers and libraries send
 //!   the last id when they connect again, and continue after it.
 //! - Without changes, an event without data moves the id on, and shows that the stream is alive.
-//! - A stream ends after some minutes, so that a revoked key does not read on, and when its node
-//!   stops.
+//! - A stream ends after some minutes, when its node stops, and when its token has ended or changed.
 
 use std::time::Duration;
 
@@ -14,7 +13,8 @@ use acquaint_node::scopes::ChangesRead;
 use acquaint_node::{Authorized, ReadGuarantee};
 use axum::Json;
 use axum::extract::State;
-use axum::http::{HeaderMap, header};
+use axum::http::header;
+use axum::http::request::Parts;
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
 use futures::{Stream, StreamExt};
@@ -23,6 +23,7 @@ use tokio::time::Instant;
 use utoipa::IntoParams;
 
 use crate::app::App;
+use crate::extractors::as_requested;
 use crate::failure::Failure;
 use crate::request::{Guarantees, ReadParameters, ReadQuery, respond};
 
@@ -68,10 +69,10 @@ pub(crate) struct ChangesParameters {
 pub(crate) async fn read(
     caller: Authorized<ChangesRead>,
     State(app): State<App>,
-    headers: HeaderMap,
+    head: Parts,
     ReadQuery { parameters, at }: ReadQuery<ChangesParameters>,
 ) -> Result<Response, Failure> {
-    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
+    let text = |name| head.headers.get(name).and_then(|value| value.to_str().ok());
     let is_stream = text(header::ACCEPT.as_str()).is_some_and(|kind| kind.contains("event-stream"));
     // A stream that connects again sends the same URL as at first.
     let last = if is_stream { text("last-event-id") } else { None };
@@ -93,24 +94,44 @@ pub(crate) async fn read(
     if !is_stream {
         let _place = (wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
         query.wait_seconds = wait;
-        return Ok(respond(caller.derived_changes(&query, &at).await?, Json));
+        let page = caller.derived_changes(&query, &at).await?;
+        if wait > 0 {
+            check_unchanged(&app, &head, &caller)?;
+        }
+        return Ok(respond(page, Json));
     }
     let place = app.begin_wait(caller.workspace.0)?;
     // The first page at once: its errors still have a status.
     let first = caller.derived_changes(&query, &at).await?;
-    let events = place.hold(events(caller, query, first.outcome?).map(Ok));
+    let events = place.hold(events(app, head, caller, query, first.outcome?).map(Ok));
     Ok((Guarantees(first.reached), Sse::new(events)).into_response())
+}
+
+/// Fails if the token of a request has ended, or has got other rights, while the request waited.
+fn check_unchanged(
+    app: &App,
+    head: &Parts,
+    caller: &Authorized<ChangesRead>,
+) -> Result<(), Failure> {
+    let present = as_requested(app.access.caller::<ChangesRead>(&head.headers)?, head)?;
+    if *present != **caller {
+        let message = "the rights of the token have changed during the request: repeat it";
+        return Err(Failure::new(ErrorCode::Unavailable, message));
+    }
+    Ok(())
 }
 
 /// The events of a stream, from its first page on.
 fn events(
+    app: App,
+    head: Parts,
     caller: Authorized<ChangesRead>,
     query: DerivedChangesQuery,
     first: DerivedChangesBody,
 ) -> impl Stream<Item = Event> {
     let end = Instant::now() + STREAM_TIME_MAX;
-    let state = (caller, query, Some(first));
-    futures::stream::unfold(state, move |(caller, mut query, first)| async move {
+    let state = (app, head, caller, query, Some(first));
+    futures::stream::unfold(state, move |(app, head, caller, mut query, first)| async move {
         let page = match first {
             Some(first) => first,
             None if caller.is_stopping() || Instant::now() > end => return None,
@@ -122,10 +143,11 @@ fn events(
                 .outcome
                 .ok()?,
         };
+        check_unchanged(&app, &head, &caller).ok()?;
         let event = Event::default().id(page.cursor.to_string());
         let event = if page.changes.is_empty() { event } else { event.json_data(&page).ok()? };
         query.cursor = Some(page.cursor);
         query.wait_seconds = SILENCE_SECONDS_MAX;
-        Some((event, (caller, query, None)))
+        Some((event, (app, head, caller, query, None)))
     })
 }

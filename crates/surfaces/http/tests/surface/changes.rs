@@ -66,8 +66,8 @@ async fn changes_have_pages() {
 }
 
 /// Opens a stream, which continues after its last event.
-async fn stream(surface: &Surface, last: Option<&str>) -> Body {
-    let mut request = Request::builder().uri("/v1/changes").header("authorization", TOKEN);
+async fn stream(surface: &Surface, token: &str, last: Option<&str>) -> Body {
+    let mut request = Request::builder().uri("/v1/changes").header("authorization", token);
     request = request.header("accept", "text/event-stream");
     if let Some(last) = last {
         request = request.header("last-event-id", last);
@@ -91,7 +91,7 @@ async fn next_event(body: &mut Body) -> (String, Value) {
 #[tokio::test]
 async fn a_stream_continues_after_its_last_event() {
     let surface = with_ada().await;
-    let mut body = stream(&surface, None).await;
+    let mut body = stream(&surface, TOKEN, None).await;
     let (start, data) = next_event(&mut body).await;
     assert_eq!(data, Value::Null, "a stream begins with its position");
     let message = json!({"userId": "u-1", "event": "Seen", "messageId": "m-7"});
@@ -103,7 +103,7 @@ async fn a_stream_continues_after_its_last_event() {
     assert!(sections.contains(&json!("events")) && !sections.contains(&json!("traits")), "{data}");
     drop(body);
     // The logs can advance after the change, so its repetition can have a later cursor.
-    let (cursor, again) = next_event(&mut stream(&surface, Some(&start)).await).await;
+    let (cursor, again) = next_event(&mut stream(&surface, TOKEN, Some(&start)).await).await;
     assert_eq!(again["cursor"], cursor);
     assert_ne!(cursor, start);
     for member in ["kind", "new"] {
@@ -114,9 +114,26 @@ async fn a_stream_continues_after_its_last_event() {
 }
 
 #[tokio::test]
+async fn a_stream_ends_with_its_token() {
+    let surface = with_ada().await;
+    let key = json!({"kind": "token", "name": "copy", "scopes": ["changes:read"]});
+    let key = surface.ask("POST /v1/keys", TOKEN, key.to_string()).await.json();
+    let token = format!("Bearer {}", key["secret"].as_str().unwrap());
+    let mut body = stream(&surface, &token, None).await;
+    next_event(&mut body).await;
+    assert_eq!(surface.ask("DELETE /v1/keys/copy", TOKEN, "").await.status, 204);
+    let message = json!({"userId": "u-1", "event": "Seen"});
+    assert_eq!(surface.track("/v1/track", &message).await.status, 200);
+    while let Some(frame) = body.frame().await {
+        let event = frame.unwrap().into_data().unwrap();
+        assert!(!String::from_utf8_lossy(&event).contains("data:"), "{event:?}");
+    }
+}
+
+#[tokio::test]
 async fn a_stream_ends_when_its_node_stops() {
     let surface = with_ada().await;
-    let mut body = stream(&surface, None).await;
+    let mut body = stream(&surface, TOKEN, None).await;
     next_event(&mut body).await;
     surface.node.hand_over().await;
     let rest = tokio::time::timeout(std::time::Duration::from_secs(10), body.collect()).await;
