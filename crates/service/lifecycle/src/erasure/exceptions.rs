@@ -19,7 +19,7 @@ const SHARED: &str = "Identifiers that other customers use too are kept, with th
 /// For a plan without a survey.
 const NO_TEXTS: &str = "Texts that others wrote are not searched: messages and facts about other customers, blocked values in identity rules, and conditions of segments.";
 const OF_OPERATORS: &str = "Texts that operators wrote are not searched: facts about other customers, blocked values in identity rules, and conditions of segments.";
-const SEARCHED: &str = "The properties and texts of other messages are searched only for the email addresses and phone numbers that the request names or a server has sent. Names, postal addresses and logins in them are not found.";
+const SEARCHED: &str = "The properties and texts of other messages are searched only for the email addresses and phone numbers that the request names or a server has sent. Names, postal addresses and logins in them are not found. A phone number is found only in a member with `phone`, `mobile` or `tel` in its name.";
 const REFUSALS: &str = "Keyed hashes of refused purposes are kept, if there are any, so that a grant of unknown age does not lift a refusal.";
 const LAGGING: &str = "A node that is cut off shows the person for up to a minute, and later only to reads that accept older data. A search index that is far behind counts the person until it has caught up.";
 
