@@ -136,8 +136,10 @@ async function definition(name) {
 
 test("stock segments and the whole language save back unchanged, without scripts", async () => {
   const file = new URL("../../../crates/model/cx/tests/conditions.ndjson", import.meta.url);
+  // A segment can name only a purpose that the workspace knows.
+  const text = readFileSync(file, "utf8").replace('"consent": "email"', '"consent": "newsletter"');
   const any = [
-    ...readFileSync(file, "utf8").trim().split("\n").map((line) => JSON.parse(line)),
+    ...text.trim().split("\n").map((line) => JSON.parse(line)),
     { not: { trait: " a\nb", in: ["10115", 10115, "true", "", " ", '"q"', "</textarea>"] } },
     { did: "X", times: 2, where: { a: 1 } },
     { did: "X", after: "2011-02-28T23:59:59.999Z", before: "2011-05-01" },
