@@ -6,7 +6,8 @@
 //! - Each partition is then computed again from the evidence of its node, in random orders with
 //!   repetitions, partial states and batches (`acquaint identity score --orders`). The result must
 //!   be the same.
-//! - All nodes must have the same partition.
+//! - All nodes must give each identifier and each message to the same profile. Their digests can
+//!   differ: these count the copies of opt-outs, which depend on the customers known at a time.
 //! - CI uses a prefix of the omnichannel stream, a small generated shop, and few orders. `make
 //!   orders` uses the whole stream, a shop of 20,000 customers, and twenty orders per node.
 
@@ -15,8 +16,12 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, import, skip, stream};
+use acquaint_testing::{
+    ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, import, skip, stream,
+};
 use serde_json::Value;
+
+use crate::import_orders::export_without_copies;
 
 /// The number of anchors groups of each node.
 const ANCHORS_GROUPS: [u16; 3] = [1, 3, 7];
@@ -66,6 +71,22 @@ async fn settled(server: &Server) -> Value {
     }
 }
 
+/// The identifiers of each profile, and the profile of each message that was sent.
+async fn assignments(server: &Server) -> Vec<u8> {
+    let export = export_without_copies(server).await;
+    let assignment = |line: &str| {
+        let line: Value = serde_json::from_str(line).unwrap();
+        let (profile, message) = (&line["profile"], &line["interaction"]);
+        match profile.is_null() {
+            true => format!("{} {}\n", message["messageId"], message["profileId"]),
+            false => format!("{} {}\n", profile["id"], profile["identifiers"]),
+        }
+    };
+    let all = String::from_iter(str::from_utf8(&export).unwrap().lines().map(assignment));
+    assert!(all.contains("pf_") && all.contains("user_id"), "{all}");
+    all.into()
+}
+
 /// `identity score` needs a truth file. Orders do not depend on it, so the generated shop has an
 /// empty truth.
 fn truth_of_nobody(server: &Server) -> PathBuf {
@@ -111,7 +132,7 @@ async fn every_order_of_a_generated_shop_gives_one_partition() {
 
 async fn gives_one_partition(messages: &[Value], truth: Option<&Path>) {
     let orders = number("ACQUAINT_TEST_ORDERS", ORDERS_IN_CI);
-    let mut digests = Vec::new();
+    let mut first = None;
     for (anchors_groups, batch_messages) in ANCHORS_GROUPS.into_iter().zip([1, 100, 2_500]) {
         let seed = u64::from(anchors_groups);
         let options = ServerOptions { anchors_groups, ..ServerOptions::default() };
@@ -127,7 +148,8 @@ async fn gives_one_partition(messages: &[Value], truth: Option<&Path>) {
         assert_eq!(report["orders"]["agreement"], 1.0, "{anchors_groups} groups");
         assert_eq!(report["orders"]["agreementWithLive"], 1.0, "{anchors_groups} groups");
         server.assert_no_panic();
-        digests.push(partition["digest"].clone());
+        let assigned = assignments(&server).await;
+        let expected = first.get_or_insert_with(|| assigned.clone());
+        assert_same_bytes(expected, &assigned, &format!("{anchors_groups} groups"));
     }
-    assert!(digests.iter().all(|digest| *digest == digests[0]), "{digests:?}");
 }

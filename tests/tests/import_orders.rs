@@ -32,7 +32,7 @@ fn lines() -> usize {
     }
 }
 
-async fn export_without_copies(server: &Server) -> Vec<u8> {
+pub(crate) async fn export_without_copies(server: &Server) -> Vec<u8> {
     let export = String::from_utf8(server.export().await).unwrap();
     let lines = export.split_inclusive('\n');
     String::from_iter(lines.filter(|line| !line.contains(r#""messageId":"statement-copy-"#))).into()
