@@ -135,7 +135,7 @@ async function definition(name) {
 }
 
 test("stock segments and the whole language save back unchanged, without scripts", async () => {
-  const file = new URL("../../../crates/model/cx/tests/conditions.ndjson", import.meta.url);
+  const file = new URL("../../../crates/model/experience-model/tests/conditions.ndjson", import.meta.url);
   // A segment can name only a purpose that the workspace knows.
   const text = readFileSync(file, "utf8").replace('"consent": "email"', '"consent": "newsletter"');
   const any = [

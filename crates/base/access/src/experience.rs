@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_cx::{ComputedTrait, Condition, Data, Definitions, Fit, Settings};
+use acquaint_experience_model::{ComputedTrait, Condition, Data, Definitions, Fit, Settings};
 use acquaint_profile::FactEvent;
 use acquaint_profile::reading::Aliases;
 use acquaint_storage::row::{ExperienceRow, SegmentRow};

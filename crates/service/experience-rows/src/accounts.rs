@@ -19,8 +19,8 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use acquaint_access::Workspace;
-use acquaint_cx::account::{AccountTrait, Share, Ties, Totals};
 use acquaint_error::Error;
+use acquaint_experience_model::account::{AccountTrait, Share, Ties, Totals};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 use acquaint_storage::DerivedView;

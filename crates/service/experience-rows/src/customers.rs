@@ -14,8 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use acquaint_api::experience::EvaluationBound;
-use acquaint_cx::{Contribution, Outline};
 use acquaint_error::Error;
+use acquaint_experience_model::{Contribution, Outline};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_profile::{Timestamp, WorkspaceId, same_purpose};

@@ -1,8 +1,8 @@
 //! The places of customers in the queues, as the evaluator stores them. They have no text.
 
 use acquaint_api::experience::QueueName;
-use acquaint_cx::{Moment, Task};
 use acquaint_error::Error;
+use acquaint_experience_model::{Moment, Task};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 use serde::{Deserialize, Serialize};

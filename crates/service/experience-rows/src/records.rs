@@ -8,8 +8,8 @@
 
 use std::ops::Range;
 
-use acquaint_cx::Basis;
 use acquaint_error::Error;
+use acquaint_experience_model::Basis;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{Timestamp, WorkspaceId};

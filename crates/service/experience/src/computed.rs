@@ -11,8 +11,8 @@ use acquaint_api::experience::{
     CheckedComputedTrait, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
 };
 use acquaint_api::limits::SEGMENT_NAME_BYTES_MAX;
-use acquaint_cx::ComputedTrait;
 use acquaint_error::Error;
+use acquaint_experience_model::ComputedTrait;
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals;
 use acquaint_storage::command::{COMPUTED_COMMANDS, PERSONALIZATION_COMMANDS};

@@ -11,9 +11,9 @@ use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
 };
 use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
-use acquaint_cx::account::exclude_claims;
-use acquaint_cx::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_error::Error;
+use acquaint_experience_model::account::exclude_claims;
+use acquaint_experience_model::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_experience_rows::encode;
 use acquaint_query::ReadContext;

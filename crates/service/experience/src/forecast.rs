@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Experience};
 use acquaint_api::experience::{ForecastBody, ForecastRequest, HoldoutBody};
-use acquaint_cx::{Buyers, Fit, Parameters};
 use acquaint_error::Error;
+use acquaint_experience_model::{Buyers, Fit, Parameters};
 use acquaint_query::json_number;
 use acquaint_storage::row::ExperienceRow;
 

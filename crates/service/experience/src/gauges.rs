@@ -5,8 +5,8 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
-use acquaint_cx::Figure;
 use acquaint_error::Error;
+use acquaint_experience_model::Figure;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_priority::Priority;
 use acquaint_profile::{Day, WorkspaceId};

@@ -10,8 +10,8 @@ use acquaint_api::experience::{
     CommentBody, CommentsBody, JourneyBody, JourneyStageBody, JourneyStepBody, PopulationQuery,
     TouchpointBody,
 };
-use acquaint_cx::{By, Data, Outline, Question, Sum};
 use acquaint_error::Error;
+use acquaint_experience_model::{By, Data, Outline, Question, Sum};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Day;
 use acquaint_query::json_number;

@@ -1,6 +1,6 @@
 //! Declares the metrics of segments and measures.
 
-use acquaint_cx::By;
+use acquaint_experience_model::By;
 use prometheus::core::Collector;
 use prometheus::{Gauge, GaugeVec, IntCounter, IntCounterVec, IntGaugeVec, Opts, Registry};
 

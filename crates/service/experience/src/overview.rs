@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{MeasureBody, MeasureQuery, Overview, PopulationQuery};
-use acquaint_cx::{Measure, Question, Sum};
 use acquaint_error::Error;
+use acquaint_experience_model::{Measure, Question, Sum};
 
 use crate::Segments;
 use crate::journey::{Complainers, journey_questions};

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::{ErrorCode, Position};
-use acquaint_cx::Zone;
 use acquaint_error::Error;
+use acquaint_experience_model::Zone;
 use acquaint_experience_rows::customers::{Encoded, Rows, WorkspaceProgress};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
-use acquaint_follower::Customer;
+use acquaint_feed_reader::Customer;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::plain_name;
 use acquaint_profile::rollup::Tally;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Change, Customer, Ending, Index, IndexPart};
+use acquaint_feed_reader::{Change, Customer, Ending, Index, IndexPart};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::ProfileId;
 use acquaint_query::ReadContext;

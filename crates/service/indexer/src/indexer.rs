@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_follower::Index;
+use acquaint_feed_reader::Index;
 use acquaint_priority::Priority;
 use acquaint_replica::{Progress, Worker};
 use tokio::sync::Notify;

@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::Customer;
+use acquaint_feed_reader::Customer;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_query::ReadContext;

@@ -8,7 +8,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_feed::FeedCursor;
-use acquaint_follower::Ending;
+use acquaint_feed_reader::Ending;
 use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_search::{Activity, ProfileDocument};
 

@@ -1,7 +1,7 @@
 //! The data from which a caller may learn segments and measures.
 
 use acquaint_api::profiles::Section;
-use acquaint_cx::Data;
+use acquaint_experience_model::Data;
 use acquaint_profile::Kind;
 use acquaint_profile::reading::plain_name;
 

@@ -3,8 +3,8 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_cx::account::Totals;
 use acquaint_error::Error;
+use acquaint_experience_model::account::Totals;
 use acquaint_experience_rows::accounts::AccountProgress;
 use acquaint_experience_rows::accounts::{
     AccountRow, AccountRows, Affiliation, Candidate, MemberRow, Table, age,

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_cx::account::AccountTrait;
 use acquaint_error::Error;
+use acquaint_experience_model::account::AccountTrait;
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Candidate, Table, age};
 use acquaint_experience_rows::decode;
 use acquaint_identity::IdentifierId;

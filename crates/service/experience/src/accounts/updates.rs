@@ -2,8 +2,8 @@
 //!
 //! Accounts take turns, so a large one does not delay the others until its end.
 
-use acquaint_cx::account::Ties;
 use acquaint_error::Error;
+use acquaint_experience_model::account::Ties;
 use acquaint_experience_rows::accounts::{Table, member_of};
 use acquaint_experience_rows::{decode, encode};
 use acquaint_identity::IdentifierId;

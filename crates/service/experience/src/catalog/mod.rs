@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, Disclosed, with_sections};
 use acquaint_api::experience::CatalogBody;
-use acquaint_cx::{Condition, Definitions, Term};
 use acquaint_error::Error;
+use acquaint_experience_model::{Condition, Definitions, Term};
 use acquaint_identity::ProfileView;
 use acquaint_profile::Value;
 use acquaint_query::Depth;

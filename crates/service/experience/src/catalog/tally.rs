@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use acquaint_api::experience::{CatalogNameBody, CatalogValueBody};
-use acquaint_cx::{Term, TermKind};
+use acquaint_experience_model::{Term, TermKind};
 use acquaint_profile::Value;
 use acquaint_profile::reading::plain_name;
 

@@ -9,14 +9,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_cx::{Entry, Moment, WORK_MAX};
 use acquaint_error::Error;
+use acquaint_experience_model::{Entry, Moment, WORK_MAX};
 use acquaint_experience_rows::Write;
 use acquaint_experience_rows::accounts::Affiliation;
 use acquaint_experience_rows::customers::{CustomerRow, Encoded, Rows, WorkspaceProgress};
 use acquaint_experience_rows::queues::Queued;
 use acquaint_experience_rows::records::Records;
-use acquaint_follower::{Change, Customer};
+use acquaint_feed_reader::{Change, Customer};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{MessageId, Timestamp};
 use acquaint_query::record::Record;

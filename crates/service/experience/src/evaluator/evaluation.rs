@@ -9,14 +9,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Workspace;
-use acquaint_cx::Basis;
 use acquaint_error::Error;
+use acquaint_experience_model::Basis;
 use acquaint_experience_rows::accounts::{AccountRows, Table};
 use acquaint_experience_rows::customers::{CustomerRow, Rows, Scan, Timeline, WorkspaceProgress};
 use acquaint_experience_rows::records::{BasisRow, Records};
 use acquaint_experience_rows::{Write, encode};
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Changed, Customer, IndexPart, Part, Workers, WorkspaceChanges};
+use acquaint_feed_reader::{Changed, Customer, IndexPart, Part, Workers, WorkspaceChanges};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;

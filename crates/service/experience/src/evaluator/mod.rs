@@ -18,12 +18,12 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
-use acquaint_cx::Measure;
 use acquaint_error::Error;
+use acquaint_experience_model::Measure;
 use acquaint_experience_rows::customers::{HEAD, Head, WorkspaceProgress};
 use acquaint_experience_rows::{FOLDER, FORMAT, damaged, decode, encode};
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Index, Part, Reader};
+use acquaint_feed_reader::{Index, Part, Reader};
 use acquaint_priority::Priority;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::{Progress, Worker};

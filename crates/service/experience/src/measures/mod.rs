@@ -11,8 +11,10 @@ use acquaint_api::experience::{
     IntervalBody, MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody,
     PopulationQuery, PreviousBody,
 };
-use acquaint_cx::{By, Data, Figure, Interval, Measure, Outcome, Question, Selection, Sum};
 use acquaint_error::Error;
+use acquaint_experience_model::{
+    By, Data, Figure, Interval, Measure, Outcome, Question, Selection, Sum,
+};
 use acquaint_profile::Day;
 use acquaint_query::json_number;
 

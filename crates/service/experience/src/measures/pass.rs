@@ -6,8 +6,8 @@
 use std::num::NonZero;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use acquaint_cx::{Outline, Question, Sum, UsedMeasures};
 use acquaint_error::Error;
+use acquaint_experience_model::{Outline, Question, Sum, UsedMeasures};
 use acquaint_identity::IdentifierId;
 
 use crate::population::{Members, Population};

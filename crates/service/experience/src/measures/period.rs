@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use acquaint_access::Caller;
 use acquaint_api::experience::PopulationQuery;
-use acquaint_cx::{By, Measure, Question, Zone};
 use acquaint_error::Error;
+use acquaint_experience_model::{By, Measure, Question, Zone};
 use acquaint_profile::{Day, Timestamp};
 
 use crate::Segments;

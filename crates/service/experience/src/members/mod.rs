@@ -15,8 +15,8 @@ use acquaint_api::experience::{
 };
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
 use acquaint_api::profiles::Section;
-use acquaint_cx::{Customer, Definitions, WORK_MAX};
 use acquaint_error::Error;
+use acquaint_experience_model::{Customer, Definitions, WORK_MAX};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::ProfileId;
 use acquaint_query::{Depth, MEASURED_DATA, ReadContext, customer_name, page_size, profile_key};

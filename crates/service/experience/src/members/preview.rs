@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, with_sections};
 use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
-use acquaint_cx::account::exclude_claims;
-use acquaint_cx::{ComputedTrait, Condition, Coverage, FieldCoverage};
 use acquaint_error::Error;
+use acquaint_experience_model::account::exclude_claims;
+use acquaint_experience_model::{ComputedTrait, Condition, Coverage, FieldCoverage};
 
 use crate::Segments;
 use crate::definitions::{check_namespaces, invalid_segment, stored_definition};

@@ -1,8 +1,8 @@
 //! A customer in a queue, as the caller may see them.
 
 use acquaint_api::experience::{QueueEntryBody, QueueName, TaskKind};
-use acquaint_cx::{About, Thread};
 use acquaint_error::Error;
+use acquaint_experience_model::{About, Thread};
 use acquaint_experience_rows::queues::tasks;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;

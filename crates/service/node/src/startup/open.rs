@@ -13,7 +13,7 @@ use acquaint_consensus::Options;
 use acquaint_duplicates::MatcherKeeper;
 use acquaint_error::Error;
 use acquaint_experience::{MeasureGauges, SegmentEvaluator};
-use acquaint_follower::IndexFeeder;
+use acquaint_feed_reader::IndexFeeder;
 use acquaint_indexer::SearchIndexer;
 use acquaint_lifecycle::{Eraser, ErasureTracker, RefusalSweeper, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
-use acquaint_follower::{Change, Followed, Follower, Workers, WorkspaceChanges};
+use acquaint_feed_reader::{Change, Followed, Follower, Workers, WorkspaceChanges};
 use acquaint_node::Node;
 use acquaint_profile::{IdentifierId, ProfileId};
 use acquaint_query::ReadContext;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
-use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
 use acquaint_experience_rows::decode;
 use data_encoding::HEXLOWER;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Disclosure};
 use acquaint_api::ProfileKey;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
-use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::AccountRows;
 
 use super::pages;

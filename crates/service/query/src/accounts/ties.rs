@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 
 use acquaint_access::Disclosure;
-use acquaint_cx::account::{Membership, Memberships, Tie, Ties, TiesBuilder};
 use acquaint_error::Error;
+use acquaint_experience_model::account::{Membership, Memberships, Tie, Ties, TiesBuilder};
 use acquaint_experience_rows::accounts::{
     AccountRow, AccountRows, Affiliation, Candidate, SignedTies, Table,
 };

@@ -18,8 +18,8 @@ use acquaint_api::changes::{
     ChangeBody, ChangeKind, DerivedChange, DerivedChangesBody, DerivedChangesQuery, DerivedCursor,
     DerivedSections,
 };
-use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::{AccountRows, Affiliation, MemberRow, Table, member_of};
 use acquaint_experience_rows::customers::Rows;
 use acquaint_experience_rows::decode;

@@ -27,7 +27,7 @@ pub enum Depth {
 impl Depth {
     /// The latest interactions of any kind that an evaluation reads.
     pub(crate) fn latest_max(self) -> usize {
-        if self == Self::Recent { RECENT_ROWS } else { acquaint_cx::ROUTINE_MAX }
+        if self == Self::Recent { RECENT_ROWS } else { acquaint_experience_model::ROUTINE_MAX }
     }
 
     pub(crate) fn rows_max(self, shelf: Shelf) -> usize {

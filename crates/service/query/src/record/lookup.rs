@@ -1,7 +1,7 @@
 //! The use of a record by a request, whose view is ahead of the evaluator.
 
-use acquaint_cx::Definitions;
 use acquaint_error::Error;
+use acquaint_experience_model::Definitions;
 use acquaint_experience_rows::records::Records;
 use acquaint_feed::{Feed, FeedCursor};
 use acquaint_identity::ProfileView;

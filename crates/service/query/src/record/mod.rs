@@ -17,8 +17,8 @@ mod pages;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use acquaint_cx::{Definitions, Entry, History};
 use acquaint_error::Error;
+use acquaint_experience_model::{Definitions, Entry, History};
 use acquaint_experience_rows::Write;
 use acquaint_experience_rows::records::{Coverage, Records};
 use acquaint_identity::{IdentifierId, ProfileView};

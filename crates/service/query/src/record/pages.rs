@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_cx::Entry;
 use acquaint_error::Error;
+use acquaint_experience_model::Entry;
 use acquaint_experience_rows::Write;
 use acquaint_experience_rows::records::{Coverage, Head, Records, Summary};
 use acquaint_experience_rows::{damaged, encode};

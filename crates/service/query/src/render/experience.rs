@@ -10,8 +10,8 @@ use acquaint_api::experience::{
     LifetimeValueBody, PointsBody, PointsReasonBody, StageBody,
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
-use acquaint_cx::{Customer, Data, Emotion, Measures, Number, Points, Score};
 use acquaint_error::Error;
+use acquaint_experience_model::{Customer, Data, Emotion, Measures, Number, Points, Score};
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
 

@@ -22,8 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Disclosed;
 use acquaint_api::story::OPT_OUT_DETAIL;
-use acquaint_cx::{Customer, Data};
 use acquaint_error::Error;
+use acquaint_experience_model::{Customer, Data};
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{OrderStep, Reading, Role, Shelf};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};

@@ -8,8 +8,8 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::{Disclosure, Workspace};
-use acquaint_cx::{Customer, Definitions, Entry, History};
 use acquaint_error::Error;
+use acquaint_experience_model::{Customer, Definitions, Entry, History};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile, Timestamp};

@@ -3,8 +3,8 @@
 use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::story::Period;
-use acquaint_cx::Zone;
 use acquaint_error::Error;
+use acquaint_experience_model::Zone;
 use acquaint_profile::{Day, Timestamp};
 
 use crate::{Query, ReadContext};

@@ -22,7 +22,8 @@ fn has_no_json(row: &Row) -> bool {
 
 #[test]
 fn segment_rows() {
-    let corpus = include_str!("../../../../../../model/cx/tests/conditions.ndjson").lines();
+    let corpus =
+        include_str!("../../../../../../model/experience-model/tests/conditions.ndjson").lines();
     Target::new("segment_rows", corpus.map(|line| line.as_bytes().to_vec()), 3_000)
         .test(|input| serde_json::from_slice(input).is_ok_and(|when| passes(&when)));
 }

@@ -1,6 +1,6 @@
 //! A public key closes no task of a server, for seeded random histories.
 
-use acquaint_cx::{Definitions, Task};
+use acquaint_experience_model::{Definitions, Task};
 use acquaint_profile::{Interaction, Timestamp, Trust};
 use rand::prelude::*;
 use serde_json::json;

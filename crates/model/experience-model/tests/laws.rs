@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_cx::{
+use acquaint_experience_model::{
     By, Contribution, Customer, Definitions, Measure, Moment, Number, Outline, Question, Selection,
     Sum, stock,
 };

@@ -1,6 +1,6 @@
 //! The measures of one customer.
 
-use acquaint_cx::{Buyers, Definitions, Measures, Number, Parameters, Points};
+use acquaint_experience_model::{Buyers, Definitions, Measures, Number, Parameters, Points};
 use acquaint_profile::{Day, Interaction, Timestamp};
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_cx::{Customer, Definitions, History};
+use acquaint_experience_model::{Customer, Definitions, History};
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Rollup, Timestamp,

@@ -2,7 +2,7 @@
 
 mod messages;
 
-use acquaint_cx::{
+use acquaint_experience_model::{
     Condition, Contribution, Definitions, Measure, Outcome, Question, Settings, Sum,
 };
 use acquaint_profile::{Day, Interaction, Timestamp};

@@ -1,6 +1,6 @@
 //! The worked examples of the measures of a population.
 
-use acquaint_cx::{By, Contribution, Definitions, Question};
+use acquaint_experience_model::{By, Contribution, Definitions, Question};
 use acquaint_profile::{Interaction, Timestamp};
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_cx::{ComputedTrait, Condition, Coverage, Definitions, Settings};
+use acquaint_experience_model::{ComputedTrait, Condition, Coverage, Definitions, Settings};
 use acquaint_fuzz::Target;
 use acquaint_profile::Timestamp;
 use serde_json::{Value as Json, json};

@@ -1,6 +1,6 @@
 //! The meaning of conditions, and the instants at which they change.
 
-use acquaint_cx::{Definitions, ROUTINE_MAX, WORK_MAX};
+use acquaint_experience_model::{Definitions, ROUTINE_MAX, WORK_MAX};
 use acquaint_profile::{Interaction, Timestamp, Trust};
 use serde_json::{Value as Json, json};
 

@@ -1,6 +1,6 @@
 //! Worse is never better, for seeded random histories of chats and tickets.
 
-use acquaint_cx::Definitions;
+use acquaint_experience_model::Definitions;
 use acquaint_profile::{Interaction, Timestamp};
 use rand::prelude::*;
 use serde_json::{Value as Json, json};

@@ -1,6 +1,6 @@
 //! Computed traits: each operator, the clock, the limits, and invalid definitions.
 
-use acquaint_cx::{ComputedTrait, Definitions};
+use acquaint_experience_model::{ComputedTrait, Definitions};
 use acquaint_profile::{Interaction, Timestamp};
 use serde_json::{Value as Json, json};
 

@@ -1,6 +1,6 @@
 //! Entries stand for their interactions, and segments know the messages that they read.
 
-use acquaint_cx::{Customer, Definitions, Entry, History};
+use acquaint_experience_model::{Customer, Definitions, Entry, History};
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{Interaction, Rollup, Timestamp, fold};
 use rand::prelude::*;

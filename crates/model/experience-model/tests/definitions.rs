@@ -1,6 +1,6 @@
 //! Errors in definitions, references between them, and the data that they read.
 
-use acquaint_cx::{Condition, Data, Definitions, Settings};
+use acquaint_experience_model::{Condition, Data, Definitions, Settings};
 use serde_json::{Value as Json, json};
 
 use crate::support::condition;
