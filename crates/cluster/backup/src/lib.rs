@@ -32,6 +32,7 @@ pub use offline::recover::{BEFORE_RECOVERY, Survivor, SurvivorGroup};
 pub use offline::restore::{RestoreOptions, Restored, restore};
 pub use offline::share::{NewNode, RestoredShare, Share};
 pub use offline::staging::RESTORING;
+pub use offline::{Offline, open_store};
 pub use running::workers::{Archiver, BaseWriter, Inspector};
 pub use running::{Backup, check_start};
 pub use target::Target;

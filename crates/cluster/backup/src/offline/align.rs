@@ -34,7 +34,7 @@ fn without_rules() -> Error {
 
 impl Offline {
     /// Completes the revocations of the facts in force, and ends all others.
-    pub(super) fn align_revocations(&mut self) -> Result<(), Error> {
+    pub fn align_revocations(&mut self) -> Result<(), Error> {
         let mut in_force = BTreeSet::new();
         for (workspace, identity) in self.workspaces()? {
             let mut sources = BTreeSet::new();
@@ -107,7 +107,7 @@ impl Offline {
     }
 
     /// Delivers the outbox rows that the identity groups lack.
-    pub(super) fn drain_outboxes(&mut self) -> Result<(), Error> {
+    pub fn drain_outboxes(&mut self) -> Result<(), Error> {
         let workspaces = self.workspaces()?;
         for group in self.current.clone() {
             self.for_undelivered(group, |offline, rows| {
@@ -148,7 +148,7 @@ impl Offline {
 
     /// Makes the evidence equal to the strands, by reading all of both. On a survivor, identity can
     /// be ahead of the anchors, or behind a trimmed outbox.
-    pub(super) fn align_evidence(&mut self) -> Result<(), Error> {
+    pub fn align_evidence(&mut self) -> Result<(), Error> {
         let from = GroupId::Anchors(0);
         for (workspace, identity) in self.workspaces()? {
             self.for_pages(inputs(identity, workspace, &RowPrefix::Evidence), |offline, rows| {
@@ -189,7 +189,7 @@ impl Offline {
     }
 
     /// Applies evidence as the next rows of an outbox. The new cluster gets new watermarks.
-    fn observe(
+    pub fn observe(
         &mut self,
         identity: GroupId,
         from: GroupId,

@@ -1,4 +1,4 @@
-//! Work on a store whose groups do not run: a restore, and the recovery of a survivor.
+//! Work on a store whose groups do not run: a restore, the recovery of a survivor, a conversion.
 //!
 //! ```text
 //! replay ─► align the groups ─► divide the slots anew, if wanted ─► form a new cluster
@@ -37,23 +37,28 @@ const PAGE_ROWS: usize = 500;
 const CACHE_BYTES: usize = 128 << 20;
 
 /// A store with the state machines of its groups.
-struct Offline {
-    store: Store,
-    slot_map: SlotMap,
+pub struct Offline {
+    /// The store.
+    pub store: Store,
+    /// Its groups.
+    pub slot_map: SlotMap,
     /// The anchors groups to work on, in their order. A share has only some.
     current: Vec<GroupId>,
     machines: BTreeMap<GroupId, Box<dyn Machine>>,
-    applied: FeedCursor,
+    /// The index of the last entry or command of each group.
+    pub applied: FeedCursor,
     /// The revocations of messages in the logs. Identity may lack their facts.
-    revocations: Vec<RevokeMessage>,
+    pub revocations: Vec<RevokeMessage>,
 }
 
-fn open_store(path: &Path) -> Result<Store, Error> {
+/// Opens or creates the store in a directory.
+pub fn open_store(path: &Path) -> Result<Store, Error> {
     Ok(Store::open(&StoreOptions { cache_bytes: CACHE_BYTES, ..StoreOptions::new(path) })?)
 }
 
 impl Offline {
-    fn new(store: Store, slot_map: SlotMap, applied: FeedCursor) -> Result<Self, Error> {
+    /// Attaches the state machines to a store whose groups have reached these indexes.
+    pub fn new(store: Store, slot_map: SlotMap, applied: FeedCursor) -> Result<Self, Error> {
         let mut machines = BTreeMap::new();
         for group in slot_map.groups() {
             machines.insert(group, detached_machine(group, &store)?);
@@ -63,7 +68,7 @@ impl Offline {
     }
 
     /// Applies those of some consecutive log entries that the rows do not include yet.
-    fn replay(&mut self, group: GroupId, entries: &[impl AsRef<[u8]>]) -> Result<(), Error> {
+    pub fn replay(&mut self, group: GroupId, entries: &[impl AsRef<[u8]>]) -> Result<(), Error> {
         let (machine, mut batch) = (&self.machines[&group], self.store.batch(group));
         for entry in entries {
             let EntryRow { position, payload } = codec::decode(entry.as_ref())?;
@@ -95,7 +100,7 @@ impl Offline {
     }
 
     /// Applies a new command after the last entry of a group.
-    fn apply<C: Command>(&mut self, group: GroupId, command: &C) -> Result<C::Outcome, Error> {
+    pub fn apply<C: Command>(&mut self, group: GroupId, command: &C) -> Result<C::Outcome, Error> {
         let (machine, mut batch) = (&self.machines[&group], self.store.batch(group));
         let index = self.applied.at(group) + 1;
         let outcome = machine.apply(At { group, index }, &codec::encode(command), &mut batch)?;
@@ -106,7 +111,7 @@ impl Offline {
     }
 
     /// Calls `page` with the rows of a range, a few at a time. It may change the store.
-    fn for_pages<T: Stored>(
+    pub fn for_pages<T: Stored>(
         &mut self,
         mut range: KeyRange,
         mut page: impl FnMut(&mut Self, Vec<(Key, T)>) -> Result<(), Error>,
@@ -120,7 +125,7 @@ impl Offline {
     }
 
     /// The workspaces, each with its identity group.
-    fn workspaces(&self) -> Result<BTreeMap<WorkspaceId, GroupId>, Error> {
+    pub fn workspaces(&self) -> Result<BTreeMap<WorkspaceId, GroupId>, Error> {
         let rows = all_rows::<WorkspaceRow>(&self.store, &KeyRange::workspaces())?;
         Ok(rows
             .into_iter()

@@ -18,7 +18,7 @@ use crate::Error;
 
 impl Offline {
     /// Runs all refolds to their end, since their progress belongs to one division of the slots.
-    pub(super) fn finish_refolds(&mut self) -> Result<(), Error> {
+    pub fn finish_refolds(&mut self) -> Result<(), Error> {
         let command = AnchorsCommand::Refold(None);
         let is_allowed = proposals::allowed(&self.store)? >= command.since();
         for group in self.current.clone() {
