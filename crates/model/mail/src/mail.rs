@@ -170,8 +170,9 @@ fn readable_headers(headers: &Message<'_>, bytes: &[u8]) -> (Option<String>, Opt
     if std::str::from_utf8(bytes).is_ok() {
         return read(headers);
     }
-    let text =
-        charset::decode(bytes, headers.content_type().and_then(|one| one.attribute("charset")));
+    // Programs write raw headers in the character set of the body. These are known to be no UTF-8.
+    let of_body = headers.content_type().and_then(|one| one.attribute("charset"));
+    let text = charset::decode(bytes, of_body.filter(|label| !label.eq_ignore_ascii_case("utf-8")));
     split(text.as_bytes())
         .ok()
         .and_then(|(decoded, _)| decoded.as_ref().map(read))

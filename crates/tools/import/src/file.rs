@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Instant;
 
+use encoding_rs::UTF_8;
+
 use crate::error::Error;
 use crate::mail::{Mailbox, mbox};
 use crate::messages::Lines;
@@ -13,7 +15,7 @@ use crate::proposal::{Proposal, SAMPLE_BYTES, Sample};
 use crate::replay::Replay;
 use crate::settings::{Format, Settings, format_of, has_ending};
 use crate::tables::{Shape, Table, Unpack, is_packed, refuse_parquet};
-use crate::text::{Encoding, Source, to_utf8};
+use crate::text::{Encoding, Source, guess_encoding, to_utf8};
 use crate::warnings::Warnings;
 
 /// A file whose messages can be read.
@@ -69,8 +71,12 @@ impl File {
             (source, shape.is_sheet) = (text, name.is_none());
             path = name.map_or(path, Into::into);
         }
+        let is_named = encoding.is_some()
+            || shape.is_sheet
+            || encoding_rs::Encoding::for_bom(source.fill_buf()?).is_some();
         let mut source = to_utf8(source, encoding.filter(|_| !shape.is_sheet))?;
         let start = source.fill_buf()?.trim_ascii_start();
+        refuse_zero_bytes(start)?;
         let is_table = is_packed || format.unwrap_or(format_of(&path)) == Format::Csv;
         let is_mail = match format {
             Some(given) => given == Format::Mail,
@@ -107,9 +113,12 @@ impl File {
             return Ok(Self { lines, proposal, copy, settings, format, encoding, shape, warnings });
         }
         let mut text = Replay::new(source).map_err(Error::Sample)?;
-        if encoding.is_none() && is_western(&first_beyond_ascii(text.source())?) {
-            warnings.add("the file is not UTF-8, and is read as windows-1252");
-            encoding = Some(Encoding::Windows1252);
+        if !is_named
+            && let guessed = guess_encoding(&first_beyond_ascii(text.source())?)
+            && guessed != UTF_8
+        {
+            warnings.add(&format!("the file is not UTF-8, and is read as {}", guessed.name()));
+            encoding = Some(guessed);
             text = Replay::new(to_utf8(text.source(), encoding)?)?;
         }
         text.begun = settings.is_upload.then(Instant::now);
@@ -225,10 +234,12 @@ fn first_beyond_ascii(mut source: Source) -> io::Result<Vec<u8>> {
     }
 }
 
-/// Whether a text has single letters beyond ASCII, and none in UTF-8. The code pages of other
-/// scripts have whole words of them.
-fn is_western(head: &[u8]) -> bool {
-    std::str::from_utf8(head).is_err_and(|error| error.error_len().is_some())
-        && head.utf8_chunks().all(|chunk| chunk.valid().is_ascii())
-        && head.split(u8::is_ascii).all(|letters| letters.len() < 4)
+/// Zero bytes are valid UTF-8, so without this error they would become a part of names and values.
+fn refuse_zero_bytes(start: &[u8]) -> Result<(), Error> {
+    if start.iter().take(4).any(|byte| *byte == 0) {
+        let message = "the file is no text, UTF-32, or UTF-16 without a byte-order mark: \
+                       save it as UTF-8; for UTF-16, you can add --encoding utf-16le";
+        return Err(Error::Invalid(message.to_owned()));
+    }
+    Ok(())
 }

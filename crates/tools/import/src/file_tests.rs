@@ -309,3 +309,51 @@ fn vendor_ids_change_no_derived_id() {
     assert_eq!(mapped[0]["context"]["externalIds"][0]["id"], "intercom:7001");
     assert!(mapped[1]["context"].is_null());
 }
+
+#[test]
+fn a_table_in_any_encoding_gives_its_names() {
+    let first_names = |messages: Vec<Value>| -> Vec<Value> {
+        messages.iter().map(|message| message["traits"]["firstName"].clone()).collect()
+    };
+    for (label, names) in [
+        ("windows-1250", ["Łukasz", "Małgorzata", "Michał"]),
+        ("windows-1252", ["Jürgen", "François", "Zoë"]),
+        ("windows-1251", ["Людмила", "Сергей", "Наталья"]),
+        ("shift_jis", ["さくら", "太郎", "ひろし"]),
+        ("utf-8", ["Łukasz", "さくら", "Zoë"]),
+    ] {
+        let encoding = crate::encoding_of(label).unwrap();
+        let [a, b, c] = names;
+        let text = format!("userId,traits.firstName\na,{a}\nb,{b}\nc,{c}\n");
+        let (bytes, ..) = encoding.encode(&text);
+        let named = Settings { encoding: Some(encoding), ..plain() };
+        assert_eq!(first_names(read(&bytes, named.clone())), names, "{label} by its name");
+        assert_eq!(first_names(auto(&bytes)), names, "{label} by a guess");
+        let words = open(&bytes, proposing()).unwrap().words().join(" ");
+        assert_eq!(words.contains(&format!("--encoding {label}")), label != "utf-8", "{words}");
+        let marked = format!("\u{feff}{text}");
+        assert_eq!(
+            first_names(read(marked.as_bytes(), named.clone())),
+            names,
+            "UTF-8, not {label}"
+        );
+        let big_endian = Vec::from_iter(marked.encode_utf16().flat_map(u16::to_be_bytes));
+        assert_eq!(first_names(read(big_endian, named)), names, "a mark precedes {label}");
+    }
+    assert!(crate::encoding_of("klingon").unwrap_err().starts_with("unknown encoding"));
+}
+
+#[test]
+fn text_that_cannot_be_read_names_its_cause() {
+    let damaged = b"\xef\xbb\xbfuserId,traits.city\na,Z\xfcrich\nb,K\xc3\xb6ln\n";
+    let messages = auto(damaged);
+    assert!(messages[0].as_str().unwrap().contains("--encoding"), "{messages:?}");
+    assert_eq!(messages[1]["traits"]["city"], "Köln");
+    let unmarked = Vec::from_iter("userId\na\n".encode_utf16().flat_map(u16::to_le_bytes));
+    for bytes in [&unmarked[..], b"\xff\xfe\0\0a\0\0\0\n\0\0\0"] {
+        let error = open(bytes, plain()).err().unwrap().to_string();
+        assert!(error.contains("--encoding utf-16le"), "{error}");
+    }
+    let named = Settings { encoding: crate::encoding_of("utf-16le").ok(), ..plain() };
+    assert_eq!(read(unmarked, named)[0]["userId"], "a");
+}

@@ -16,7 +16,7 @@ use crate::text::{Source, to_utf8};
 /// Reads a file to its end. Returns whether it has a message.
 fn has_message(file: &[u8], open: impl FnOnce(Source) -> Result<Lines, Error>) -> bool {
     let source = to_utf8(Box::new(Cursor::new(file.to_vec())), None);
-    let Ok(lines) = source.and_then(open) else { return false };
+    let Ok(lines) = source.map_err(Error::from).and_then(open) else { return false };
     let entries = lines.map(|item| item.expect("memory is readable"));
     // The whole file is read, so this does not stop at the first.
     entries.filter(Result::is_ok).count() > 0
@@ -24,8 +24,9 @@ fn has_message(file: &[u8], open: impl FnOnce(Source) -> Result<Lines, Error>) -
 
 #[test]
 fn json_files() {
-    let utf16 =
-        "{\"messageId\":\"a\",\"event\":\"Käse\"}\n".encode_utf16().flat_map(u16::to_le_bytes);
+    let utf16 = "\u{feff}{\"messageId\":\"a\",\"event\":\"Käse\"}\n"
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes);
     let corpus = [
         b"{\"type\":\"page\",\"userId\":\"u\"}\n\n{\"messageId\":\"b\",\"traits\":{\"email\":\"a@b.example\"}}".to_vec(),
         b"\xef\xbb\xbf[\n  {\n    \"messageId\": \"a\"\n  },\n  {\"messageId\": \"b\"}\n]\n".to_vec(),

@@ -82,7 +82,7 @@ pub use preview::Preview;
 pub use proposal::{Choice, MappedColumn, Proposal, Question};
 pub use settings::{Flag, Format, Settings};
 pub use tables::kept_rows::KeptRows;
-pub use text::{Encoding, Source, decompressed};
+pub use text::{Encoding, Source, decompressed, encoding_of};
 pub use transfer::{Options, Rejects, Summary, load, with_retries};
 pub use values::numbers::Decimal;
 pub use values::{DateOrder, Dates, time_zone};

@@ -67,7 +67,7 @@ impl File {
         let mut add = |name, value: Option<String>| flags.extend(value.map(|value| (name, value)));
         let dates = &proposal.formats.dates;
         add("--format", self.format.map(|format| format.name().to_owned()));
-        add("--encoding", self.encoding.map(|given| given.name().to_owned()));
+        add("--encoding", self.encoding.map(|given| given.name().to_lowercase()));
         add("--sheet", self.settings.sheet.clone());
         let has_zeros = self.shape.is_sheet && self.settings.has_zeros();
         add("--leading-zeros", has_zeros.then(|| "keep".to_owned()));

@@ -1,4 +1,4 @@
-//! The values of `--format`, `--encoding` and `--date-order`, with their aliases and help.
+//! The values of `--format` and `--date-order`, with their aliases and help.
 
 use clap::ValueEnum;
 
@@ -20,31 +20,6 @@ impl From<Format> for acquaint_import::Format {
             Format::Ndjson => Self::Ndjson,
             Format::Csv => Self::Csv,
             Format::Mail => Self::Mail,
-        }
-    }
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(super) enum Encoding {
-    #[value(name = "utf-8", alias = "utf8")]
-    Utf8,
-    /// The byte order of the mark, otherwise little-endian
-    #[value(name = "utf-16", aliases = ["utf16", "utf-16le"])]
-    Utf16,
-    #[value(name = "utf-16be")]
-    Utf16BigEndian,
-    /// The code page of Windows in Western Europe and America; includes ISO-8859-1
-    #[value(name = "windows-1252", aliases = ["cp1252", "iso-8859-1", "latin1"])]
-    Windows1252,
-}
-
-impl From<Encoding> for acquaint_import::Encoding {
-    fn from(encoding: Encoding) -> Self {
-        match encoding {
-            Encoding::Utf8 => Self::Utf8,
-            Encoding::Utf16 => Self::Utf16,
-            Encoding::Utf16BigEndian => Self::Utf16BigEndian,
-            Encoding::Windows1252 => Self::Windows1252,
         }
     }
 }
@@ -82,7 +57,6 @@ mod tests {
     #[test]
     fn a_proposal_names_each_choice_as_its_flag_does() {
         check::<Format, _>(acquaint_import::Format::name);
-        check::<Encoding, _>(acquaint_import::Encoding::name);
         check::<DateOrder, _>(acquaint_import::DateOrder::name);
     }
 }

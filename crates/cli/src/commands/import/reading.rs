@@ -7,7 +7,7 @@ use acquaint_import::{Assignment, Dates, Decimal, Formats, Kind, Settings, time_
 use clap::Args;
 use jiff::tz::TimeZone;
 
-use super::choices::{DateOrder, Encoding, Format};
+use super::choices::{DateOrder, Format};
 
 /// The format and the mapping of a file.
 #[derive(Debug, Args)]
@@ -97,9 +97,9 @@ pub(super) struct Reading {
     /// CSV: what happens to a row that lacks its last cells; by default reject
     #[arg(long, value_name = "ACTION", value_parser = ["reject", "keep"])]
     short_rows: Option<String>,
-    /// Encoding of the file; by default UTF-8, or UTF-16 if the file starts like it
-    #[arg(long, value_enum)]
-    encoding: Option<Encoding>,
+    /// Encoding of a file without a byte-order mark, such as windows-1250; by default UTF-8, and with --auto a guess
+    #[arg(long, value_name = "LABEL", value_parser = acquaint_import::encoding_of)]
+    encoding: Option<acquaint_import::Encoding>,
 }
 
 impl Reading {
@@ -111,7 +111,7 @@ impl Reading {
             proposes: self.auto || self.kind.is_some(),
             kind: self.kind,
             format: self.format.map(Into::into),
-            encoding: self.encoding.map(Into::into),
+            encoding: self.encoding,
             sheet: self.sheet.clone(),
             keeps_zeros: is(&self.leading_zeros, "keep"),
             header_line: self.header_line,

@@ -39,7 +39,7 @@ fn check_ready(text: &str, settings: &Settings, expected: usize) {
     for (form, bytes) in [
         ("plain", text.as_bytes().to_vec()),
         ("marked", format!("\u{feff}\n{text}").into_bytes()),
-        ("UTF-16", text.encode_utf16().flat_map(u16::to_le_bytes).collect()),
+        ("UTF-16", format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()),
         ("gzip", gzip.get_ref().clone()),
     ] {
         for piece_bytes in [1, 1_000] {

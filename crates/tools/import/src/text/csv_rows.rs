@@ -8,7 +8,7 @@ use std::io;
 use acquaint_api::tracking::RejectReason;
 use csv::StringRecord;
 
-use super::encoding::Source;
+use super::Source;
 use super::text_lines::{LINE_BYTES_MAX, TextLine, TextLines};
 
 /// A row, or the reason for which it cannot be read.

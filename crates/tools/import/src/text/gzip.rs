@@ -4,7 +4,7 @@ use std::io::{self, BufReader, Cursor, Read};
 
 use flate2::bufread::MultiGzDecoder;
 
-use super::encoding::Source;
+use super::Source;
 use super::start::{has_line, read_start};
 
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];

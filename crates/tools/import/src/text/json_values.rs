@@ -5,7 +5,7 @@
 
 use std::io::{self, BufRead};
 
-use super::encoding::Source;
+use super::Source;
 use super::text_lines::LINE_BYTES_MAX;
 
 /// Whether the text is a document, and not one message per line.

@@ -8,8 +8,11 @@ mod start;
 mod text_lines;
 
 pub(crate) use csv_rows::{Row, Rows, not_utf8};
-pub(crate) use encoding::to_utf8;
-pub use encoding::{Encoding, Source};
+pub use encoding::{Encoding, encoding_of};
+pub(crate) use encoding::{guess_encoding, to_utf8};
 pub use gzip::decompressed;
 pub(crate) use json_values::{JsonValue, JsonValues, is_document};
 pub(crate) use text_lines::{LINE_BYTES_MAX, TextLines};
+
+/// A readable input.
+pub type Source = Box<dyn std::io::BufRead + Send>;

@@ -25,9 +25,8 @@ pub(super) fn read_start(
     Ok(start)
 }
 
-/// Whether a line that is not blank has ended, in any encoding.
+/// Whether a line that is not blank has ended.
 pub(super) fn has_line(start: &[u8]) -> bool {
-    let is_within_utf16_unit = start.contains(&0) && start.len() % 2 == 1;
     let mut text = start.iter().skip_while(|byte| !byte.is_ascii_graphic());
-    !is_within_utf16_unit && text.any(|byte| matches!(byte, b'\n' | b'\r'))
+    text.any(|byte| matches!(byte, b'\n' | b'\r'))
 }

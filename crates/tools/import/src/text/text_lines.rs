@@ -8,7 +8,7 @@ use std::io::{self, BufRead};
 
 use acquaint_api::limits::MESSAGE_BYTES_MAX;
 
-use super::encoding::Source;
+use super::Source;
 
 /// Longer than a message, since a line may contain spaces and escapes.
 pub(crate) const LINE_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;

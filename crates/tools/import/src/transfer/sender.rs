@@ -210,7 +210,7 @@ mod tests {
     use super::*;
     use crate::mapping::Mapping;
     use crate::messages::Lines;
-    use crate::text::{Encoding, to_utf8};
+    use crate::text::to_utf8;
 
     fn entry(line: u64, bytes: usize) -> Entry {
         Entry::new(line, "x".repeat(bytes))
@@ -288,7 +288,8 @@ mod tests {
     #[test]
     fn rejected_rows_can_be_corrected_and_read_again() {
         let read = |text: String| {
-            let source = to_utf8(Box::new(Cursor::new(text)), Some(Encoding::Windows1252)).unwrap();
+            let source =
+                to_utf8(Box::new(Cursor::new(text)), Some(encoding_rs::WINDOWS_1252)).unwrap();
             let mapping = Mapping::default();
             Lines::csv(source, b';', mapping).unwrap()
         };
