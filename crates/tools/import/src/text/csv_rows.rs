@@ -7,6 +7,7 @@ use std::io;
 
 use acquaint_api::tracking::RejectReason;
 use csv::StringRecord;
+use csv_core::{ReadRecordResult, ReaderBuilder};
 
 use super::Source;
 use super::text_lines::{LINE_BYTES_MAX, TextLine, TextLines};
@@ -23,14 +24,14 @@ pub(crate) struct Row {
 /// The rows of a source.
 pub(crate) struct Rows {
     lines: TextLines,
-    delimiter: u8,
+    parser: Parser,
     /// The number of the last row, if rows are numbered in place of lines.
     row: Option<u64>,
 }
 
 impl Rows {
     pub(crate) fn new(source: Source, delimiter: u8) -> Self {
-        Self { lines: TextLines::new(source), delimiter, row: None }
+        Self { lines: TextLines::new(source), parser: Parser::new(delimiter), row: None }
     }
 
     /// Numbers the rows of a sheet as a spreadsheet does, or reads Excel's first line `sep=;`.
@@ -42,7 +43,7 @@ impl Rows {
                 [b's', b'e', b'p', b'=', mark, rest @ ..]
                     if rest.iter().all(|byte| byte == mark) =>
                 {
-                    self.delimiter = *mark
+                    self.parser = Parser::new(*mark)
                 }
                 _ => self.lines.put_back(vec![line]),
             }
@@ -51,7 +52,7 @@ impl Rows {
     }
 
     pub(crate) fn delimiter(&self) -> u8 {
-        self.delimiter
+        self.parser.delimiter
     }
 
     /// The next row, or `None` at the end. Rows without a value are skipped: spreadsheets add them
@@ -79,10 +80,10 @@ impl Rows {
             return Ok(Some(too_large(&first)));
         }
         let mut bytes = first.bytes.clone();
-        let mut parser = Parser::new(self.delimiter);
-        parser.push(&first.bytes);
+        self.parser.begin();
+        let mut is_complete = self.parser.push(&first.bytes);
         let mut following = Vec::new();
-        while parser.is_open() {
+        while !is_complete {
             let line = self.lines.next()?;
             let fits = line.as_ref().is_some_and(|line| {
                 following.len() < LINE_BYTES_MAX && bytes.len() + line.bytes.len() <= LINE_BYTES_MAX
@@ -95,10 +96,10 @@ impl Rows {
             }
             if let Some(line) = following.last() {
                 bytes.extend_from_slice(&line.bytes);
-                parser.push(&line.bytes);
+                is_complete = self.parser.push(&line.bytes);
             }
         }
-        let cells = parser.finish().ok_or_else(|| (RejectReason::InvalidMember, not_utf8()));
+        let cells = self.parser.cells().ok_or_else(|| (RejectReason::InvalidMember, not_utf8()));
         Ok(Some(Row { line: first.number, content: text(&bytes), cells }))
     }
 }
@@ -122,64 +123,47 @@ fn text(bytes: &[u8]) -> String {
     text.trim_end_matches(['\r', '\n']).to_owned()
 }
 
-/// Splits the lines of one row into cells.
+/// The parser of `csv`, which gets a row line by line, so that a row can be given up.
 struct Parser {
     delimiter: u8,
-    state: State,
+    reader: csv_core::Reader,
     cells: Vec<u8>,
     /// The end of each finished cell in `cells`.
     ends: Vec<usize>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
-    CellStart,
-    Plain,
-    Quoted,
-    /// After a quote within quotes: the end of the cell, or the first half of a doubled quote.
-    Quote,
-}
-
 impl Parser {
     fn new(delimiter: u8) -> Self {
-        Self { delimiter, state: State::CellStart, cells: Vec::new(), ends: Vec::new() }
+        let reader = ReaderBuilder::new().delimiter(delimiter).build();
+        Self { delimiter, reader, cells: Vec::new(), ends: Vec::new() }
     }
 
-    /// Whether the row continues on the next line.
-    fn is_open(&self) -> bool {
-        self.state == State::Quoted
+    fn begin(&mut self) {
+        self.reader.reset();
+        self.cells.clear();
+        self.ends.clear();
     }
 
-    fn push(&mut self, line: &[u8]) {
-        for &byte in line {
-            self.state = match (self.state, byte) {
-                (State::Quoted, b'"') => State::Quote,
-                (State::CellStart, b'"') => State::Quoted,
-                (State::Quoted, _) => self.keep(byte, State::Quoted),
-                (State::Quote, b'"') => self.keep(byte, State::Quoted),
-                // Outside of quotes, a line break is the end of the row.
-                (state, b'\r' | b'\n') => state,
-                (_, byte) if byte == self.delimiter => {
-                    self.ends.push(self.cells.len());
-                    State::CellStart
-                }
-                _ => self.keep(byte, State::Plain),
-            };
-        }
-    }
-
-    fn keep(&mut self, byte: u8, state: State) -> State {
-        self.cells.push(byte);
-        state
+    /// Adds a line. Returns whether the row ends with it.
+    fn push(&mut self, line: &[u8]) -> bool {
+        let (bytes, cells) = (self.cells.len(), self.ends.len());
+        self.cells.resize(bytes + line.len() + 1, 0);
+        self.ends.resize(cells + line.len() + 1, 0);
+        let (result, _, new_bytes, new_cells) =
+            self.reader.read_record(line, &mut self.cells[bytes..], &mut self.ends[cells..]);
+        self.cells.truncate(bytes + new_bytes);
+        self.ends.truncate(cells + new_cells);
+        // The last line of a file can lack its line break.
+        result == ReadRecordResult::Record
+            || !matches!(line, [.., b'\r' | b'\n']) && self.push(b"\n")
     }
 
     /// The cells, if they are UTF-8.
-    fn finish(mut self) -> Option<StringRecord> {
-        self.ends.push(self.cells.len());
+    fn cells(&self) -> Option<StringRecord> {
         let text = std::str::from_utf8(&self.cells).ok()?;
         let mut record = StringRecord::with_capacity(text.len(), self.ends.len());
         let mut start = 0;
-        for end in self.ends {
+        for &end in &self.ends {
             record.push_field(text.get(start..end)?);
             start = end;
         }
