@@ -36,5 +36,5 @@ pub use offline::{Offline, open_store};
 pub use running::workers::{Archiver, BaseWriter, Inspector};
 pub use running::{Backup, check_start};
 pub use target::Target;
+pub use target::backoff::{Backoff, OUTAGE_MAX};
 pub use target::key::BackupKey;
-pub use target::patience::{OUTAGE_MAX, Patience};

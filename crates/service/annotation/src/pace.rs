@@ -2,10 +2,16 @@
 
 use std::time::{Duration, Instant};
 
+use backon::{BackoffBuilder, ExponentialBackoff, ExponentialBuilder};
+
 /// After a quiet time, the requests of this period may begin at once.
 const BURST: Duration = Duration::from_secs(1);
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(60);
+const BACKOFF: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(PAUSE_MIN)
+    .with_max_delay(PAUSE_MAX)
+    .without_max_times();
 
 /// The pace of the requests to one endpoint.
 #[derive(Debug)]
@@ -14,8 +20,8 @@ pub struct Pace {
     /// The time at which the rate has paid for all requests so far.
     paid_at: Instant,
     paused_until: Instant,
-    /// The latest pause. `None` after a success.
-    backoff: Option<Duration>,
+    /// The next pauses. `None` after a success.
+    backoff: Option<ExponentialBackoff>,
 }
 
 impl Pace {
@@ -46,8 +52,8 @@ impl Pace {
     pub fn fail(&mut self, retry_after: Option<Duration>, now: Instant) {
         // Requests that were open together fail together, and count as one failure.
         if now >= self.paused_until {
-            let pause = self.backoff.map_or(PAUSE_MIN, |last| PAUSE_MAX.min(last * 2));
-            (self.backoff, self.paused_until) = (Some(pause), now + pause);
+            let pauses = self.backoff.get_or_insert_with(|| BACKOFF.build());
+            self.paused_until = now + pauses.next().unwrap_or(PAUSE_MAX);
         }
         self.paused_until = self.paused_until.max(now + retry_after.unwrap_or_default());
     }

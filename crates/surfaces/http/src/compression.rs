@@ -3,6 +3,8 @@
 //! - Small bodies stay as they are: they fit into one packet anyway.
 //! - Streams, such as exports, stay as they are.
 //! - A client that does not ask for it costs one look at its headers.
+//! - A large body is compressed on another thread. `tower-http` would do it on the thread of the
+//!   connection, where lookups wait.
 
 use std::io::Write;
 

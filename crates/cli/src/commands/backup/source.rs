@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use acquaint_backup::{Archive, BackupKey, OUTAGE_MAX, Patience, Target};
+use acquaint_backup::{Archive, Backoff, BackupKey, OUTAGE_MAX, Target};
 use acquaint_node::Config;
 use anyhow::Context;
 use clap::Args;
@@ -53,13 +53,13 @@ impl Place {
         }
         let target =
             Target::new(url.parse().map_err(InvalidArguments)?, BackupKey::read(&key_file)?)?;
-        Ok(target.with_patience(self.patience()))
+        Ok(target.with_backoff(self.backoff()))
     }
 
     /// Several requests wait at the same time, so only some of their errors are printed.
-    fn patience(&self) -> Patience {
+    fn backoff(&self) -> Backoff {
         let printed = Mutex::new(None::<Instant>);
-        Patience::new(Duration::from_secs(self.retry_for), move |error, left| {
+        Backoff::new(Duration::from_secs(self.retry_for), move |error, left| {
             let Ok(mut printed) = printed.lock() else { return };
             if printed.is_none_or(|time| time.elapsed() >= PROGRESS_INTERVAL) {
                 *printed = Some(Instant::now());

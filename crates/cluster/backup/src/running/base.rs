@@ -23,7 +23,7 @@ use tokio::time::Instant;
 
 use super::Backup;
 use crate::archive::objects::{Base, PAGE_BYTES, Point, Rows};
-use crate::{Error, OUTAGE_MAX, Patience, Target};
+use crate::{Backoff, Error, OUTAGE_MAX, Target};
 
 /// The size of archived entries below which their replay is no reason for a new base.
 const REPLAY_BYTES_MIN: u64 = 256 << 20;
@@ -47,18 +47,18 @@ impl Backup {
     /// Writes a base, and checks that it can be restored. The status shows each outage meanwhile.
     pub(super) async fn write_base(self: &Arc<Self>) -> Result<(), Error> {
         let state = Arc::clone(&self.state);
-        let patience = Patience::new(OUTAGE_MAX, move |error, _| {
+        let backoff = Backoff::new(OUTAGE_MAX, move |error, _| {
             state.lock().base_error = Some(error.to_string());
         });
         // Each page has its own repetitions, so that an outage does not waste a long upload.
-        let target = self.archive()?.target.clone().with_patience(patience.clone());
-        patience.repeat(|| self.upload_base(&target)).await?;
+        let target = self.archive()?.target.clone().with_backoff(backoff.clone());
+        backoff.repeat(|| self.upload_base(&target)).await?;
         let name_in_head = || async {
             let _turn = self.turn.lock().await;
             self.append(self.read_end().await?, false).await
         };
-        patience.repeat(name_in_head).await?;
-        patience.repeat(|| self.inspect()).await?;
+        backoff.repeat(name_in_head).await?;
+        backoff.repeat(|| self.inspect()).await?;
         self.state.lock().loss.clone().map_or(Ok(()), |loss| Err(Error::Refused(loss)))
     }
 

@@ -1,7 +1,7 @@
 //! The target of a backup: sealed objects in a directory or a bucket.
 
+pub(crate) mod backoff;
 pub(crate) mod key;
-pub(crate) mod patience;
 mod s3;
 
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ use object_store::prefix::PrefixStore;
 use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutResult};
 use tokio::task::spawn_blocking;
 
-use self::patience::Patience;
+use self::backoff::Backoff;
 use crate::{BackupKey, Error};
 
 /// The attempts to create an object while the target reports a conflict and has no such object.
@@ -32,7 +32,7 @@ pub struct Target {
     store: Arc<dyn ObjectStore>,
     pub(crate) url: BackupUrl,
     pub(crate) key: BackupKey,
-    patience: Patience,
+    backoff: Backoff,
     has_versions: Arc<AtomicBool>,
 }
 
@@ -64,7 +64,7 @@ impl Target {
                 Arc::new(PrefixStore::new(s3::bucket(bucket)?, prefix))
             }
         };
-        Ok(Self { store, url, key, patience: Patience::none(), has_versions: Arc::default() })
+        Ok(Self { store, url, key, backoff: Backoff::none(), has_versions: Arc::default() })
     }
 
     /// The directory of a target that is one.
@@ -77,8 +77,8 @@ impl Target {
 
     /// The same target, whose reads and uploads outlast an outage.
     #[must_use]
-    pub fn with_patience(self, patience: Patience) -> Self {
-        Self { patience, ..self }
+    pub fn with_backoff(self, backoff: Backoff) -> Self {
+        Self { backoff, ..self }
     }
 
     /// Whether the last write has shown that the bucket keeps replaced and deleted objects.
@@ -94,7 +94,7 @@ impl Target {
     ) -> Result<u64, Error> {
         let (path, sealed) = (Path::from(name), Bytes::from(self.seal(name, value).await?));
         let put = || async { Ok(self.store.put(&path, sealed.clone().into()).await?) };
-        self.note_version(&self.patience.repeat(put).await?);
+        self.note_version(&self.backoff.repeat(put).await?);
         Ok(sealed.len() as u64)
     }
 
@@ -144,7 +144,7 @@ impl Target {
 
     /// Reads an object.
     pub(crate) async fn get<T: Stored + Send + 'static>(&self, name: String) -> Result<T, Error> {
-        let (key, sealed) = (self.key.clone(), self.patience.repeat(|| self.read(&name)).await?);
+        let (key, sealed) = (self.key.clone(), self.backoff.repeat(|| self.read(&name)).await?);
         spawn_blocking(move || Ok(codec::decode(&key.open(&name, &sealed)?)?)).await?
     }
 
@@ -163,7 +163,7 @@ impl Target {
     pub(crate) async fn folders(&self, within: Option<&str>) -> Result<Vec<String>, Error> {
         let within = within.map(Path::from);
         let list = || async { Ok(self.store.list_with_delimiter(within.as_ref()).await?) };
-        let listed = self.patience.repeat(list).await?.common_prefixes;
+        let listed = self.backoff.repeat(list).await?.common_prefixes;
         Ok(listed.iter().filter_map(Path::filename).map(str::to_owned).collect())
     }
 
@@ -181,7 +181,7 @@ impl Target {
             }
             Ok(found)
         };
-        self.patience.repeat(list).await
+        self.backoff.repeat(list).await
     }
 
     /// Deletes the objects of a folder whose names are selected, and their interrupted uploads.

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use acquaint_telemetry::Trace;
 use acquaint_transport::{CallError, Lane, NodeId};
+use backon::{BackoffBuilder, ExponentialBuilder};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use openraft::errors::Fatal;
@@ -150,7 +151,11 @@ impl<R: Runtime> Group<R> {
         F: Future<Output = Result<T, Error>>,
     {
         let began = R::Instant::now();
-        let mut pause = PAUSE_MIN;
+        let mut pauses = ExponentialBuilder::new()
+            .with_min_delay(PAUSE_MIN)
+            .with_max_delay(PAUSE_MAX)
+            .without_max_times()
+            .build();
         loop {
             let left = self.limits().propose_timeout.saturating_sub(began.elapsed());
             let tried = self.leader();
@@ -163,6 +168,7 @@ impl<R: Runtime> Group<R> {
                     && error.outcome_unknown()
                     && !error.is_stopped());
             let left = self.limits().propose_timeout.saturating_sub(began.elapsed());
+            let pause = pauses.next().unwrap_or(PAUSE_MAX);
             if !again || left < pause {
                 return Err(error);
             }
@@ -170,7 +176,6 @@ impl<R: Runtime> Group<R> {
             if !self.wait_other_leader(tried, pause).await {
                 return Err(error);
             }
-            pause = (pause * 2).min(PAUSE_MAX);
         }
     }
 

@@ -25,7 +25,7 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use parking_lot::RwLock;
 
-use self::table::{Patience, Table};
+use self::table::{Table, Thresholds};
 use crate::options::Options;
 use crate::rpc::client::ask;
 use crate::rpc::protocol::{Answer, Request};
@@ -56,13 +56,13 @@ impl Links {
             let rounds = time.as_millis().div_ceil(interval.as_millis().max(1));
             u32::try_from(rounds).unwrap_or(u32::MAX).max(3)
         };
-        let patience = Patience {
+        let thresholds = Thresholds {
             silent: rounds(options.election_timeout_min * 3 / 4),
             settled: rounds(options.election_timeout_min),
             steady: rounds(STEADY_AFTER),
         };
         Self {
-            table: RwLock::new(Table::new(options.node_id, patience)),
+            table: RwLock::new(Table::new(options.node_id, thresholds)),
             transport: options.transport.clone(),
             interval,
             probe_timeout: options.append_timeout.max(options.election_timeout_max),

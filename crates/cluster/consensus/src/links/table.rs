@@ -42,7 +42,7 @@ pub struct Connectivity {
 
 /// The durations after which a state counts, in rounds.
 #[derive(Clone, Copy)]
-pub(super) struct Patience {
+pub(super) struct Thresholds {
     /// Without an answer, until a peer is silent.
     pub(super) silent: u32,
     /// Until a difference between two nodes is no longer due to the order in which they notice
@@ -66,7 +66,7 @@ struct Peer {
 /// The links of one node.
 pub(super) struct Table {
     me: NodeId,
-    patience: Patience,
+    thresholds: Thresholds,
     peers: BTreeMap<NodeId, Peer>,
     /// The rounds for which each cut has lasted.
     cuts: BTreeMap<(NodeId, NodeId), u32>,
@@ -75,9 +75,9 @@ pub(super) struct Table {
 }
 
 impl Table {
-    pub(super) fn new(me: NodeId, patience: Patience) -> Self {
+    pub(super) fn new(me: NodeId, thresholds: Thresholds) -> Self {
         let (peers, cuts, unsteady) = Default::default();
-        Self { me, patience, peers, cuts, unsteady }
+        Self { me, thresholds, peers, cuts, unsteady }
     }
 
     /// Begins a round with these peers.
@@ -86,7 +86,7 @@ impl Table {
         for node in peers {
             let peer = self.peers.entry(*node).or_default();
             peer.unanswered = peer.unanswered.saturating_add(1);
-            if peer.unanswered >= self.patience.silent {
+            if peer.unanswered >= self.thresholds.silent {
                 peer.report = None;
             }
         }
@@ -107,7 +107,7 @@ impl Table {
 
     pub(super) fn link(&self, node: NodeId) -> Option<Link> {
         let peer = self.peers.get(&node)?;
-        if peer.unanswered >= self.patience.silent {
+        if peer.unanswered >= self.thresholds.silent {
             return Some(Link::Silent);
         }
         match peer.report.as_ref().and_then(|report| report.links.get(&self.me)) {
@@ -127,7 +127,7 @@ impl Table {
             let report = peer.report.as_ref()?;
             let works = |voter: &&NodeId| report.links.get(voter) == Some(&Link::Works);
             let has_majority = (1 + voters.iter().filter(works).count()) * 2 > voters.len();
-            let is_better = peer.rounds_ahead >= self.patience.settled && has_majority;
+            let is_better = peer.rounds_ahead >= self.thresholds.settled && has_majority;
             is_better.then(|| (*node, report.clone()))
         };
         voters.iter().filter_map(better).collect()
@@ -146,7 +146,7 @@ impl Table {
     }
 
     fn settled_cuts(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
-        let settled = self.cuts.iter().filter(|(_, rounds)| **rounds >= self.patience.settled);
+        let settled = self.cuts.iter().filter(|(_, rounds)| **rounds >= self.thresholds.settled);
         settled.map(|(cut, _)| *cut)
     }
 
@@ -171,7 +171,7 @@ impl Table {
         self.unsteady.values_mut().for_each(|rounds| *rounds -= 1);
         self.unsteady.retain(|_, rounds| *rounds > 0);
         let ends: Vec<NodeId> = self.settled_cuts().flat_map(<[NodeId; 2]>::from).collect();
-        self.unsteady.extend(ends.into_iter().map(|node| (node, self.patience.steady)));
+        self.unsteady.extend(ends.into_iter().map(|node| (node, self.thresholds.steady)));
     }
 }
 
@@ -187,13 +187,13 @@ fn is_ahead(one: &BTreeMap<NodeId, Link>, other: &BTreeMap<NodeId, Link>) -> boo
 mod tests {
     use super::*;
 
-    const PATIENCE: Patience = Patience { silent: 3, settled: 4, steady: 20 };
+    const THRESHOLDS: Thresholds = Thresholds { silent: 3, settled: 4, steady: 20 };
 
     struct Nodes(BTreeMap<NodeId, Table>);
 
     impl Nodes {
         fn new(count: u64) -> Self {
-            let table = |node| (node, Table::new(node, PATIENCE));
+            let table = |node| (node, Table::new(node, THRESHOLDS));
             let mut nodes = Self((1..=count).map(NodeId).map(table).collect());
             nodes.run(2, |_, _| false);
             nodes
@@ -245,7 +245,7 @@ mod tests {
             assert_eq!((nodes.better().concat(), nodes.cuts()), (vec![], vec![]));
             let unsteady = |nodes: &Nodes| nodes.0[&NodeId(3)].connectivity().unsteady;
             assert_eq!(unsteady(&nodes), [1, 2].map(NodeId).into());
-            nodes.run(PATIENCE.steady, |_, _| false);
+            nodes.run(THRESHOLDS.steady, |_, _| false);
             assert!(unsteady(&nodes).is_empty());
         }
     }

@@ -9,6 +9,7 @@ use acquaint_api::cluster::{WorkerBody, WorkerErrorBody, WorkerState};
 use acquaint_consensus::runtime::Runtime;
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
+use backon::{BackoffBuilder, ExponentialBuilder};
 use futures::future::select;
 use parking_lot::Mutex;
 use prometheus::IntCounter;
@@ -118,7 +119,11 @@ impl Status {
 
 /// Repeats the work until it is finished.
 async fn repeat<R: Runtime, W: Worker>(mut worker: W, status: &Status) {
-    let mut backoff = W::BACKOFF_MIN;
+    let backoff = ExponentialBuilder::new()
+        .with_min_delay(W::BACKOFF_MIN)
+        .with_max_delay(BACKOFF_MAX.max(W::BACKOFF_MIN))
+        .without_max_times();
+    let mut pauses = backoff.build();
     let mut is_logged = false;
     loop {
         let state = match worker.work().await {
@@ -136,12 +141,13 @@ async fn repeat<R: Runtime, W: Worker>(mut worker: W, status: &Status) {
                     is_logged = true;
                 }
                 status.enter(WorkerState::Retrying);
-                R::sleep(if is_damage { DAMAGE_PAUSE } else { backoff }).await;
-                backoff = (backoff * 2).min(BACKOFF_MAX);
+                let pause = pauses.next().unwrap_or(BACKOFF_MAX);
+                R::sleep(if is_damage { DAMAGE_PAUSE } else { pause }).await;
                 continue;
             }
         };
-        (backoff, is_logged) = (W::BACKOFF_MIN, false);
+        pauses = backoff.build();
+        is_logged = false;
         if let Some(state) = state {
             status.enter(state);
             worker.wait().await;

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use backon::{BackoffBuilder, ExponentialBuilder};
+
 const FIRST: Duration = Duration::from_secs(1);
 const LONGEST: Duration = Duration::from_secs(30 * 60);
 
@@ -11,8 +13,12 @@ const LONGEST: Duration = Duration::from_secs(30 * 60);
 /// `random` shortens the pause by up to a quarter, so that webhooks that failed together do not
 /// repeat together.
 pub(crate) fn pause(attempts: u32, retry_after: Option<Duration>, random: u8) -> Duration {
-    let doubled =
-        FIRST.saturating_mul(2_u32.saturating_pow(attempts.saturating_sub(1))).min(LONGEST);
+    let mut pauses = ExponentialBuilder::new()
+        .with_min_delay(FIRST)
+        .with_max_delay(LONGEST)
+        .without_max_times()
+        .build();
+    let doubled = pauses.nth(attempts.saturating_sub(1) as usize).unwrap_or(LONGEST);
     let jitter = doubled / 4 * u32::from(random) / u32::from(u8::MAX);
     (doubled - jitter).max(retry_after.unwrap_or_default()).min(LONGEST)
 }

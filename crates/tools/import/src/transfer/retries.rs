@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use acquaint_api::ServiceError;
 use acquaint_client::ClientError;
+use backon::{BackoffBuilder, ExponentialBuilder};
 
 /// The first delay of a retry; each further one doubles it.
 const BACK_OFF_MIN: Duration = Duration::from_millis(250);
@@ -51,10 +52,14 @@ async fn repeat<T, E, Call: Future<Output = Result<T, E>>>(
 
 /// The delay before a retry: the one that the node requests, or an exponential back-off.
 fn back_off(retries: u32, requested: Option<Duration>) -> Duration {
-    let doubled = BACK_OFF_MIN.saturating_mul(1 << retries.min(16));
+    let mut pauses = ExponentialBuilder::new()
+        .with_min_delay(BACK_OFF_MIN)
+        .with_max_delay(BACK_OFF_MAX)
+        .without_max_times()
+        .build();
     match requested {
         Some(requested) => requested.clamp(BACK_OFF_MIN, RETRY_AFTER_MAX),
-        None => doubled.min(BACK_OFF_MAX),
+        None => pauses.nth(retries as usize).unwrap_or(BACK_OFF_MAX),
     }
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use backon::{BackoffBuilder, ExponentialBuilder};
 use tokio::time::{Instant, sleep};
 
 use crate::Error;
@@ -18,12 +19,12 @@ type Report = dyn Fn(&Error, Duration) + Send + Sync;
 
 /// The time for which work is repeated, and the one who hears of it.
 #[derive(Clone)]
-pub struct Patience {
+pub struct Backoff {
     limit: Duration,
     report: Arc<Report>,
 }
 
-impl Patience {
+impl Backoff {
     /// `report` gets each error that leads to another attempt, with the time that is left.
     pub fn new(limit: Duration, report: impl Fn(&Error, Duration) + Send + Sync + 'static) -> Self {
         Self { limit, report: Arc::new(report) }
@@ -39,7 +40,12 @@ impl Patience {
         &self,
         mut attempt: impl FnMut() -> F,
     ) -> Result<T, Error> {
-        let (mut since, mut pause) = (None, PAUSE_MIN);
+        let mut pauses = ExponentialBuilder::new()
+            .with_min_delay(PAUSE_MIN)
+            .with_max_delay(PAUSE_MAX)
+            .without_max_times()
+            .build();
+        let mut since = None;
         loop {
             let error = match attempt().await {
                 Err(error @ Error::Outage(_)) => error,
@@ -55,8 +61,7 @@ impl Patience {
                 }
                 _ => (self.report)(&error, left),
             }
-            sleep(pause.min(left)).await;
-            pause = PAUSE_MAX.min(pause * 2);
+            sleep(pauses.next().unwrap_or(PAUSE_MAX).min(left)).await;
         }
     }
 }
