@@ -14,11 +14,11 @@ use acquaint_profile::{
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{
-    OrderSources, QuotasRow, RetentionRow, StoryRules, UndoRow, WorkspaceRow,
+    ExperienceRow, OrderSources, QuotasRow, RetentionRow, StoryRules, UndoRow, WorkspaceRow,
 };
 
 use crate::clock::now;
-use crate::experience::Experience;
+use crate::memo::Memo;
 use crate::privacy::PrivacyPolicy;
 
 /// A secret that verifies the logins of public messages.
@@ -46,6 +46,16 @@ pub enum Things {
     Possible,
     /// It has had one.
     Stored,
+}
+
+/// The segments and the settings of measures, as they are stored. This crate does not parse them.
+#[derive(Debug)]
+pub struct StoredExperience {
+    /// The row.
+    pub row: ExperienceRow,
+    /// The parsed form, which also depends on the aliases of the workspace. `experience-rows`
+    /// fills it.
+    pub parsed: Memo,
 }
 
 /// A workspace, which is one tenant.
@@ -80,7 +90,7 @@ pub struct Workspace {
     /// The rules for traits.
     pub trait_rules: TraitRules,
     /// The segments, and the settings of journeys and measures.
-    pub experience: Arc<Experience>,
+    pub stored_experience: Arc<StoredExperience>,
     /// A hash of those settings above on which responses depend.
     pub settings_hash: u64,
     /// The quotas in the whole cluster.
@@ -103,12 +113,12 @@ impl Workspace {
         quotas: QuotasRow,
         privacy: Arc<PrivacyPolicy>,
         story: StoryRules,
-        experience: Arc<Experience>,
+        experience: Arc<StoredExperience>,
     ) -> Self {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         Self {
             settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.revision)),
-            experience,
+            stored_experience: experience,
             story,
             consent_purposes: Arc::default(),
             opt_outs: OptOuts::default(),

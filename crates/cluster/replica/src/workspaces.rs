@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
 use acquaint_access::{
-    Caller, Experience, LoginSecret, PrivacyPolicy, Scope, Things, Workspace, now,
+    Caller, LoginSecret, Memo, PrivacyPolicy, Scope, StoredExperience, Things, Workspace, now,
 };
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
@@ -165,10 +165,11 @@ impl Workspaces {
             let story = stories.remove(&StoryRules::setting(row.id)).unwrap_or_default();
             let defined = experiences.remove(&ExperienceRow::setting(row.id)).unwrap_or_default();
             let experience = match before.workspaces.get(&row.id) {
-                Some(known) if known.experience.row == defined && known.story == story => {
-                    Arc::clone(&known.experience)
+                // The parsed form stays, since neither of its inputs has changed.
+                Some(known) if known.stored_experience.row == defined && known.story == story => {
+                    Arc::clone(&known.stored_experience)
                 }
-                _ => Arc::new(Experience::of(defined, &story.aliases)),
+                _ => Arc::new(StoredExperience { row: defined, parsed: Memo::default() }),
             };
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
             if has_vendor_ids {

@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_profile::reading::Data;
+
 use crate::condition::{Path, Source};
-use crate::{ComputedTrait, Condition, Data, Invalid, Parameters, Settings};
+use crate::{ComputedTrait, Condition, Invalid, Parameters, Settings};
 
 /// The maximum number of segments of a workspace.
 pub const SEGMENTS_MAX: usize = 200;

@@ -31,7 +31,7 @@ mod work;
 mod zone;
 
 pub use acquaint_story::Thread;
-pub use condition::{ComputedTrait, Condition, Data, customer_measures};
+pub use condition::{ComputedTrait, Condition, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
 pub use definitions::{Definitions, SEGMENTS_MAX};
 pub use evaluation::{Computed, Coverage, Explanation, FieldCoverage, Finding, Term, TermKind};

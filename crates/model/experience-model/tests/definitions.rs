@@ -1,6 +1,7 @@
 //! Errors in definitions, references between them, and the data that they read.
 
-use acquaint_experience_model::{Condition, Data, Definitions, Settings};
+use acquaint_experience_model::{Condition, Definitions, Settings};
+use acquaint_profile::reading::Data;
 use serde_json::{Value as Json, json};
 
 use crate::support::condition;

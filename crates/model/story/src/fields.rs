@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::Value;
 use acquaint_profile::reading::{
-    Property, Reading, SIDES, Side, WORDS, is_internal_name, plain_name,
+    Property, Reading, SIDES, Side, WORDS, is_internal_name, plain_name, readable,
 };
 use serde::{Deserialize, Serialize};
 
-use crate::text::{clipped, readable};
+use crate::text::clipped;
 
 /// The longest text of what somebody said.
 pub(crate) const WORDS_CHARS_MAX: usize = 1_200;

@@ -39,7 +39,6 @@ pub use order::{Order, OrderState, Step};
 pub use own_words::own_words;
 pub use report::{AGENTS, NOTES, Report};
 pub use story::Story;
-pub use text::readable;
 pub use thing::{Holding, Holdings, REFUND_FAILED, is_name_of_thing, thing_of_step};
 pub use thread::{Thread, Words};
 pub use topic::Topic;

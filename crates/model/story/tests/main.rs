@@ -3,7 +3,6 @@
 #![allow(clippy::unwrap_used)]
 
 mod conversations;
-mod fuzz;
 mod laws;
 mod matters;
 mod opt_outs;

@@ -2,9 +2,12 @@
 //!
 //! The evaluator of `acquaint-experience` writes them, each step in one write. Lookups read records
 //! and accounts. The first byte of a key names its table, and the head of each module lists them.
+//!
+//! The rows follow from the definitions of a workspace, which are parsed here too ([`Experience`]).
 
 pub mod accounts;
 pub mod customers;
+mod definitions;
 pub mod journal;
 pub mod queues;
 pub mod records;
@@ -13,6 +16,8 @@ mod things;
 use acquaint_error::Error;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+
+pub use definitions::{Experience, HasExperience, StoredSettings, with_sections};
 
 /// The folder of the store in the data directory.
 pub const FOLDER: &str = "experience";

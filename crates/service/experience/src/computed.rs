@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Experience, Scope};
+use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     CheckedComputedTrait, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
@@ -13,6 +13,7 @@ use acquaint_api::experience::{
 use acquaint_api::limits::SEGMENT_NAME_BYTES_MAX;
 use acquaint_error::Error;
 use acquaint_experience_model::ComputedTrait;
+use acquaint_experience_rows::{Experience, HasExperience};
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals;
 use acquaint_storage::command::{COMPUTED_COMMANDS, PERSONALIZATION_COMMANDS};
@@ -29,7 +30,7 @@ impl Segments {
     pub async fn computed_traits(&self, caller: &Caller) -> Result<ComputedTraitsBody, Error> {
         self.usage.check_lookups(caller, 1)?;
         let read = self.query.read(caller, Action::ReadComputedTraits, |_, context| {
-            let experience = &context.workspace.experience;
+            let experience = context.workspace.experience();
             let names = experience.definitions.computed().keys();
             let visible =
                 names.filter(|name| experience.shows_computed(name, context.disclosure()));
@@ -69,7 +70,7 @@ impl Segments {
         if stored.evaluated == stored.revision {
             self.catch_up(caller.workspace, Some(stored.revision)).await?;
         }
-        Ok(body(&self.local.workspace(caller.workspace)?.experience, name, request.clone()))
+        Ok(body(self.local.workspace(caller.workspace)?.experience(), name, request.clone()))
     }
 
     /// The same, with warnings if it reads nothing in a sample of the customers.
@@ -157,7 +158,7 @@ fn find<'e>(experience: &'e Experience, name: &str) -> Result<&'e Value, Error> 
 }
 
 fn readable(context: &ReadContext<'_>, name: &str) -> Result<ComputedTraitBody, Error> {
-    let (experience, disclosure) = (&context.workspace.experience, context.disclosure());
+    let (experience, disclosure) = (context.workspace.experience(), context.disclosure());
     let definition = find(experience, name)?.clone();
     let is_visible = experience.shows_computed(name, disclosure);
     disclosure.require_data(is_visible, &format!("the computed trait `{name}`"))?;

@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_access::{
-    Action, Caller, Disclosure, Experience, Operation, StoredSettings, Workspace, now,
-};
+use acquaint_access::{Action, Caller, Disclosure, Operation, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
@@ -15,7 +13,7 @@ use acquaint_error::Error;
 use acquaint_experience_model::account::exclude_claims;
 use acquaint_experience_model::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_experience_rows::customers::WorkspaceProgress;
-use acquaint_experience_rows::encode;
+use acquaint_experience_rows::{Experience, HasExperience, StoredSettings, encode};
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals;
 use acquaint_storage::command::{
@@ -39,7 +37,7 @@ impl Segments {
     pub async fn segments(self: &Arc<Self>, caller: &Caller) -> Result<SegmentsBody, Error> {
         let read = |population: &Population<'_>| {
             let (experience, disclosure) =
-                (&population.context.workspace.experience, population.context.disclosure());
+                (population.context.workspace.experience(), population.context.disclosure());
             let mut all = with_stock(&experience.row);
             all.retain(|name, _| experience.shows(name, disclosure));
             let totals = population.totals(&all.values().collect::<Vec<_>>())?;
@@ -76,7 +74,7 @@ impl Segments {
     ) -> Result<SegmentBody, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         check_namespaces(&workspace, request.when.as_ref().unwrap_or(&Value::Null), "/when")?;
-        let replaced = stored_definition(&workspace.experience, name);
+        let replaced = stored_definition(workspace.experience(), name);
         self.check_purposes(caller, &json!(request), &replaced).await?;
         let put = |known: &Experience, next: &mut ExperienceRow| {
             let mut request = request.clone();
@@ -110,13 +108,13 @@ impl Segments {
 
     /// Fails unless the workspace has a segment with this name.
     pub fn require_segment(&self, caller: &Caller, name: &str) -> Result<(), Error> {
-        find(&self.local.workspace(caller.workspace)?.experience.row, name).map(drop)
+        find(&self.local.workspace(caller.workspace)?.experience().row, name).map(drop)
     }
 
     /// The settings and the forecast.
     pub async fn experience(&self, caller: &Caller) -> Result<ExperienceBody, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
-        let mut body = experience_body(&workspace.experience);
+        let mut body = experience_body(workspace.experience());
         // The forecast counts the orders of all customers.
         body.forecast.take_if(|_| !caller.purposes.is_empty());
         // The condition of a stage can name an address. The settings need no single purpose.
@@ -139,7 +137,7 @@ impl Segments {
             // An earlier program would refuse the whole document, and use the defaults.
             proposals::check_allowed(self.local.store(), EDITION_COMMANDS)?;
         }
-        let replaced = json!(self.local.workspace(caller.workspace)?.experience.stored.measures);
+        let replaced = json!(self.local.workspace(caller.workspace)?.experience().stored.measures);
         self.check_purposes(caller, settings, &replaced).await?;
         let set = |known: &Experience, next: &mut ExperienceRow| {
             let settings = self.complete_stages(settings.clone(), known)?;
@@ -164,7 +162,7 @@ impl Segments {
             Ok(())
         };
         self.define(caller, Action::SetExperience.into(), set).await?;
-        Ok(experience_body(&self.local.workspace(caller.workspace)?.experience))
+        Ok(experience_body(self.local.workspace(caller.workspace)?.experience()))
     }
 
     /// Gives a condition that replaces the `stored` one the defaults of new leaves.
@@ -205,7 +203,7 @@ impl Segments {
             let _alone = self.results.defining.lock().await;
             self.local.barrier().await?;
             for _ in 0..ATTEMPTS_MAX {
-                let known = Arc::clone(&self.local.workspace(workspace)?.experience);
+                let known = Arc::clone(self.local.workspace(workspace)?.experience());
                 let mut row =
                     ExperienceRow { revision: known.row.revision + 1, ..known.row.clone() };
                 change(&known, &mut row)?;
@@ -371,7 +369,7 @@ fn find(row: &ExperienceRow, name: &str) -> Result<SegmentRow, Error> {
 
 /// A segment, if the caller may read all of its data.
 pub(crate) fn readable(context: &ReadContext<'_>, name: &str) -> Result<SegmentRow, Error> {
-    let (experience, disclosure) = (&context.workspace.experience, context.disclosure());
+    let (experience, disclosure) = (context.workspace.experience(), context.disclosure());
     let row = find(&experience.row, name)?;
     disclosure
         .require_data(experience.shows(name, disclosure), &format!("the segment `{name}`"))?;

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Experience};
+use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{ForecastBody, ForecastRequest, HoldoutBody};
 use acquaint_error::Error;
 use acquaint_experience_model::{Buyers, Fit, Parameters};
+use acquaint_experience_rows::Experience;
 use acquaint_query::json_number;
 use acquaint_storage::row::ExperienceRow;
 

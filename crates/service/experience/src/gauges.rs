@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_experience_model::Figure;
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_priority::Priority;
 use acquaint_profile::{Day, WorkspaceId};
@@ -44,7 +45,7 @@ impl Segments {
         self.gauges.members.reset();
         for workspace in self.local.workspaces().all().iter().take(WORKSPACES_MAX) {
             let Some(progress) = evaluated.workspaces.get(&workspace.id) else { continue };
-            for (name, row) in workspace.experience.enabled() {
+            for (name, row) in workspace.experience().enabled() {
                 // A rate misses the first events of a series that begins with them.
                 self.gauges.transitions.with_label_values(&[
                     workspace.name.as_str(),
@@ -67,7 +68,7 @@ impl Segments {
         let all = rows.iter().flat_map(|row| &row.customers).flat_map(|own| &own.transitions);
         for one in all.filter(|one| one.fired) {
             if let Some((name, _)) =
-                workspace.experience.row.segments.iter().find(|(_, row)| row.id == one.segment)
+                workspace.experience().row.segments.iter().find(|(_, row)| row.id == one.segment)
             {
                 let labels = [workspace.name.as_str(), name, kind_and_cause(one).0.as_str()];
                 self.gauges.transitions.with_label_values(&labels).inc();
@@ -79,7 +80,7 @@ impl Segments {
     fn compute_measure_metrics(&self) -> Result<(), Error> {
         let (config, mut samples) = (self.local.config(), Vec::new());
         for workspace in self.local.workspaces().all().iter().take(WORKSPACES_MAX) {
-            let names = workspace.experience.enabled().map(|(name, _)| name);
+            let names = workspace.experience().enabled().map(|(name, _)| name);
             let names = names.filter(|name| config.experience.gauged_segments.contains(name));
             for segment in names.map(|name| Some(name.as_str())).chain([None]) {
                 samples.extend(self.samples(workspace, segment)?);
@@ -98,7 +99,7 @@ impl Segments {
 
     /// The samples of a population. An incomplete one has none.
     fn samples(&self, workspace: &Workspace, segment: Option<&str>) -> Result<Vec<Sample>, Error> {
-        let own = segment.map_or(0, |name| workspace.experience.row.segments[name].revision);
+        let own = segment.map_or(0, |name| workspace.experience().row.segments[name].revision);
         let progress = self.results.evaluated.borrow().workspaces.get(&workspace.id).cloned();
         if progress.is_none_or(|progress| progress.built < Some(own)) {
             return Ok(Vec::new());

@@ -11,9 +11,11 @@ use acquaint_api::experience::{
     TouchpointBody,
 };
 use acquaint_error::Error;
-use acquaint_experience_model::{By, Data, Outline, Question, Sum};
+use acquaint_experience_model::{By, Outline, Question, Sum};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Day;
+use acquaint_profile::reading::Data;
 use acquaint_query::json_number;
 use parking_lot::Mutex;
 
@@ -113,7 +115,7 @@ impl Population<'_> {
         sums: impl IntoIterator<Item = Sum>,
         period: &Period,
     ) -> JourneyBody {
-        let settings = self.context.workspace.experience.definitions.settings();
+        let settings = self.context.workspace.experience().definitions.settings();
         let mut groups = questions.iter().zip(sums).map(|(one, sum)| self.finish(one, sum).groups);
         let reached: BTreeMap<_, _> = groups.next().into_iter().flatten().collect();
         let stages = settings.stages().map(|name| JourneyStageBody {
@@ -150,7 +152,7 @@ impl Population<'_> {
     ) -> Result<CommentsBody, Error> {
         let context = self.context;
         let (definitions, mut comments) =
-            (&context.workspace.experience.definitions, Vec::<(_, _, _)>::new());
+            (&context.workspace.experience().definitions, Vec::<(_, _, _)>::new());
         for candidate @ (_, day, id) in latest.into_inner().into_iter().rev() {
             // A customer whose last complaint is older than a full list adds nothing to it.
             if let Some(&(oldest, _, _)) = comments.get(COMMENTS_MAX - 1)

@@ -12,6 +12,7 @@ use acquaint_access::{Action, Caller};
 use acquaint_api::{ErrorCode, Position};
 use acquaint_error::Error;
 use acquaint_experience_model::Zone;
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::{Encoded, Rows, WorkspaceProgress};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
@@ -101,7 +102,7 @@ impl<'a> Population<'a> {
 
     /// The time zone of the workspace.
     pub(crate) fn zone(&self) -> &Zone {
-        self.context.workspace.experience.definitions.settings().zone()
+        self.context.workspace.experience().definitions.settings().zone()
     }
 
     /// The progress in thousandths, while results for this revision are incomplete.
@@ -112,7 +113,7 @@ impl<'a> Population<'a> {
     /// The same for the measures of this population.
     pub(crate) fn building(&self) -> Option<u16> {
         let own = self.segment.as_ref().map_or(0, |segment| segment.revision);
-        self.building_of(own.max(self.context.workspace.experience.row.configured))
+        self.building_of(own.max(self.context.workspace.experience().row.configured))
     }
 
     /// Visits the customers after an id, until `visit` returns false.
@@ -209,7 +210,7 @@ impl Segments {
     ) -> Result<T, Error> {
         self.require_evaluator()?;
         self.usage.check_lookups(caller, 1)?;
-        let experience = Arc::clone(&self.local.workspace(caller.workspace)?.experience);
+        let experience = Arc::clone(self.local.workspace(caller.workspace)?.experience());
         let own = segment.as_ref().and_then(|name| experience.row.segments.get(name));
         let revision = own.map_or(0, |own| own.revision).max(experience.row.configured);
         let is_rereading = self.local.replica().is_rereading(caller.workspace)?;

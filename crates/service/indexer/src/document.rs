@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_error::Error;
 use acquaint_feed_reader::Customer;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::plain_name;
+use acquaint_profile::reading::{plain_name, readable};
 use acquaint_profile::rollup::Tally;
 use acquaint_profile::{
     FIRST_NAME_TRAITS, FULL_NAME_TRAITS, IdentifierId, Interaction, LAST_NAME_TRAITS, Profile,
@@ -14,7 +14,6 @@ use acquaint_profile::{
 };
 use acquaint_query::{ReadContext, is_complete, timeline};
 use acquaint_search::{Activity, Named, Passages, Period, ProfileDocument, VALUES_MAX};
-use acquaint_story::readable;
 
 use crate::story_cache::Stories;
 use crate::visibility::text_origin;

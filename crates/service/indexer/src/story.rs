@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Value;
-use acquaint_profile::reading::{Aliases, Reading, Role, WORDS, plain_name};
+use acquaint_profile::reading::{Aliases, Reading, Role, WORDS, plain_name, readable};
 use acquaint_query::{Depth, Folded, ReadContext};
 use acquaint_search::{Named, ProfileDocument, Reference};
-use acquaint_story::{Matter, Report, Story, readable};
+use acquaint_story::{Matter, Report, Story};
 
 use crate::visibility::text_origin;
 

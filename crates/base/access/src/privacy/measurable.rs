@@ -1,9 +1,8 @@
 //! The data from which a caller may learn segments and measures.
 
 use acquaint_api::profiles::Section;
-use acquaint_experience_model::Data;
 use acquaint_profile::Kind;
-use acquaint_profile::reading::plain_name;
+use acquaint_profile::reading::{Data, plain_name};
 
 use super::disclosed::IN_CONTEXT;
 use super::purpose::Purpose;

@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use acquaint_profile::Value;
-use acquaint_story::readable;
+use acquaint_profile::reading::readable;
 
 use super::known::{KnownIdentifiers, decoded_signs};
 use super::mask;

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_profile::reading::Data;
 use serde_json::Value as Json;
 
-use super::{Data, Events, Path};
+use super::{Events, Path};
 use crate::invalid::{Cursor, Invalid};
 
 /// The most items in the value of `unique` and `recent`.

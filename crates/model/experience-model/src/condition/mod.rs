@@ -13,6 +13,7 @@ mod path;
 mod reads;
 
 use acquaint_profile::Currency;
+use acquaint_profile::reading::Data;
 use serde_json::Value as Json;
 
 pub(crate) use comparison::{Comparison, Test};
@@ -22,7 +23,6 @@ pub(crate) use events::{Events, Name, Take};
 pub use named::customer_measures;
 pub(crate) use named::{Named, text_measures};
 pub(crate) use path::{IN_CONTEXT, Path, Paths, items};
-pub use reads::Data;
 
 use crate::span::Span;
 

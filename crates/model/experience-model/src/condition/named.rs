@@ -1,6 +1,7 @@
 //! The measures of a customer that a condition can name.
 
-use super::Data;
+use acquaint_profile::reading::Data;
+
 use super::comparison::Type::{self, Flag, Number, Text, Time};
 use crate::settings::Survey;
 

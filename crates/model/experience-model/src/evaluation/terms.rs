@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_profile::reading::{Reading, plain_name};
+use acquaint_profile::reading::{Data, Reading, plain_name};
 use acquaint_profile::{Interaction, Kind, Value};
 
 use super::comparison::is_blank;
 use crate::condition::{Comparison, Path, text_measures};
 use crate::customer::{Event, ORDER_COMPLETED};
 use crate::invalid::NAME_BYTES_MAX;
-use crate::{Data, Definitions, Moment};
+use crate::{Definitions, Moment};
 
 /// The place of a name in a condition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

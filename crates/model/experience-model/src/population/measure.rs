@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::Timestamp;
+use acquaint_profile::reading::Data;
 
 use self::Basis::{Buyers, Each, Lapsed, Lost, Purchasers, Repeaters, Retained, Standing};
 use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score, Total};
@@ -10,12 +11,12 @@ use super::contribution::Fact;
 use super::kinds::{
     ANSWER, CART, CASE, FEEDBACK, FRICTION, INVITATION, Kinds, LEAVING, MOOD, SALE, STAGE, TOUCH,
 };
+use crate::Invalid;
 use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
 use crate::settings::Survey::{Ces, Csat, Nps, Review};
 use crate::settings::{Scale, Survey, Tone};
 use crate::zone::DAY_MS;
-use crate::{Data, Invalid};
 
 /// The upper edges of the classes of durations in seconds, and their names.
 pub(super) const EDGES: [(i64, &str); 13] = [

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
+use acquaint_profile::reading::Data;
 use acquaint_profile::{Currency, Day, Timestamp};
 
 use super::contribution::{Fact, Mark};
@@ -14,7 +15,7 @@ use crate::journey::SUPPORT;
 use crate::number::ONE;
 use crate::settings::Scale;
 use crate::zone::calendar;
-use crate::{Contribution, Data, Definitions, Invalid, Measure};
+use crate::{Contribution, Definitions, Invalid, Measure};
 
 /// The last days of a period that have groups, if a measure is computed again for each of them.
 const ROLLING_DAYS_MAX: u32 = 400;

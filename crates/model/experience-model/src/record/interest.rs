@@ -2,12 +2,12 @@
 //!
 //! A doubt counts as a read. It costs an evaluation, but a wrong "no" would lose a transition.
 
-use acquaint_profile::reading::Role;
+use acquaint_profile::reading::{Data, Role};
 use acquaint_profile::{Kind, Profile, Rollup};
 
 use super::Entry;
+use crate::Definitions;
 use crate::condition::{Condition, Events, Source, Take};
-use crate::{Data, Definitions};
 
 /// A further message of a customer whose history is complete.
 struct Message<'a> {

@@ -10,6 +10,7 @@
 //! a new [`Edition`] and command version, with a sweep over the stored interactions.
 
 mod aliases;
+mod data;
 mod internal;
 mod opt_outs;
 mod order_entry;
@@ -17,6 +18,7 @@ mod payment;
 mod removal;
 mod role;
 mod side;
+mod text;
 mod visit;
 
 use std::borrow::Cow;
@@ -24,6 +26,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 pub use aliases::{Aliases, plain_name};
+pub use data::Data;
 pub use internal::{InternalPart, is_internal_mark, is_internal_name, is_internal_trait};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
@@ -32,6 +35,7 @@ pub use role::{
     CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS, is_reference,
 };
 pub use side::{SIDES, Side};
+pub use text::readable;
 
 use crate::{Inference, Interaction, Trust, Value};
 

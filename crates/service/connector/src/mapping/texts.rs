@@ -1,6 +1,7 @@
 //! The filters of strings.
 
-use acquaint_story::{Certainty, Wording, readable};
+use acquaint_profile::reading::readable;
+use acquaint_story::{Certainty, Wording};
 use data_encoding::{BASE64, BASE64_NOPAD, HEXLOWER};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::digest::{SHA256, digest};

@@ -9,8 +9,8 @@ use acquaint_experience_rows::accounts::AccountProgress;
 use acquaint_experience_rows::accounts::{
     AccountRow, AccountRows, Affiliation, Candidate, MemberRow, Table, age,
 };
-use acquaint_experience_rows::encode;
 use acquaint_experience_rows::journal::AccountChange;
+use acquaint_experience_rows::{HasExperience, encode};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
@@ -179,7 +179,7 @@ impl<'a> AccountChanges<'a> {
     ) -> Result<Settled, Error> {
         let mut updated = BTreeSet::new();
         let (watched, mut ids) =
-            (self.rows.workspace.experience.definitions.account_traits(), Vec::new());
+            (self.rows.workspace.experience().definitions.account_traits(), Vec::new());
         for (id, mut row) in std::mem::take(&mut self.changed) {
             let passing = self.passing.remove(&id).unwrap_or_default();
             if let Some(old) = self.renew_traits(&id, &mut row)?

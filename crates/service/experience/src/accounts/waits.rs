@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::changes::DerivedProgress;
@@ -31,8 +32,8 @@ impl Segments {
     /// waits a moment for the present, if the workspace has either.
     pub async fn progress_for_changes(&self, id: WorkspaceId) -> Result<DerivedProgress, Error> {
         let workspace = self.local.workspace(id)?;
-        let reads_others =
-            workspace.has_things() || !workspace.experience.definitions.account_traits().is_empty();
+        let reads_others = workspace.has_things()
+            || !workspace.experience().definitions.account_traits().is_empty();
         if !self.local.config().experience.enabled && !reads_others {
             return Ok(DerivedProgress { complete: None, is_current: true });
         }

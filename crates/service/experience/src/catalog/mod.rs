@@ -8,10 +8,11 @@ mod tally;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use acquaint_access::{Action, Caller, Disclosed, with_sections};
+use acquaint_access::{Action, Caller, Disclosed};
 use acquaint_api::experience::CatalogBody;
 use acquaint_error::Error;
 use acquaint_experience_model::{Condition, Definitions, Term};
+use acquaint_experience_rows::{HasExperience, with_sections};
 use acquaint_identity::ProfileView;
 use acquaint_profile::Value;
 use acquaint_query::Depth;
@@ -40,7 +41,7 @@ impl Population<'_> {
         // A history has the accounts of its customer only if a condition reads them.
         let of_accounts =
             Condition::parse(&json!({"group": "id", "exists": true})).map_err(invalid_segment)?;
-        let definitions = self.context.workspace.experience.definitions.with("", of_accounts);
+        let definitions = self.context.workspace.experience().definitions.with("", of_accounts);
         let (mut tally, began) = (Tally::default(), Instant::now());
         let (mut interactions, mut is_all) = (0, true);
         // The first customers are a fair sample, because ids are hashes.
@@ -99,7 +100,7 @@ impl Population<'_> {
         if disclosure.restriction().is_none() {
             return true;
         }
-        let reads = term.reads(&workspace.experience.definitions);
+        let reads = term.reads(&workspace.experience().definitions);
         let is_unmasked = |text: &str| disclosed.text(text) == text;
         disclosure.shows_data(&with_sections(reads, &workspace.story.aliases))
             && is_unmasked(term.name)

@@ -11,11 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
 use acquaint_experience_model::{Entry, Moment, WORK_MAX};
-use acquaint_experience_rows::Write;
 use acquaint_experience_rows::accounts::Affiliation;
 use acquaint_experience_rows::customers::{CustomerRow, Encoded, Rows, WorkspaceProgress};
 use acquaint_experience_rows::queues::Queued;
 use acquaint_experience_rows::records::Records;
+use acquaint_experience_rows::{HasExperience, Write};
 use acquaint_feed_reader::{Change, Customer};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{MessageId, Timestamp};
@@ -230,7 +230,7 @@ impl Evaluator<'_> {
         folded: &Folded,
     ) -> Result<bool, Error> {
         let Some(added) = record.added() else { return Ok(false) };
-        let experience = &context.workspace.experience;
+        let experience = context.workspace.experience();
         let is_apart = old.undecided.is_empty() && old.work <= APART_WORK_MAX;
         if !is_apart || old.revision < experience.row.configured || self.is_due(old.segments_timer)
         {
@@ -262,7 +262,7 @@ impl Evaluator<'_> {
         record: Record<'_>,
     ) -> Result<NewRow, Error> {
         let (view, folded) = (&changed.view, changed.folded(context)?);
-        let experience = &context.workspace.experience;
+        let experience = context.workspace.experience();
         let definitions = &experience.definitions;
         let mut new = experience.enabled().filter(|(_, segment)| segment.revision > old.revision);
         let ancestry = Ancestry::default();
@@ -301,7 +301,7 @@ impl Evaluator<'_> {
     ) -> Result<NewRow, Error> {
         self.segments.gauges.evaluations.inc();
         let (view, folded) = (&changed.view, changed.folded(context)?);
-        let (experience, mut receipts) = (&context.workspace.experience, Receipts::default());
+        let (experience, mut receipts) = (context.workspace.experience(), Receipts::default());
         let note = |entry: &Entry| receipts.add(entry, self.history_ms);
         let past =
             context.past_in(record, view, folded, &experience.definitions, Depth::Notable, note)?;
@@ -370,7 +370,7 @@ impl Evaluator<'_> {
     ) -> bool {
         row.segments.clear();
         row.undecided.clear();
-        for (name, segment) in context.workspace.experience.enabled() {
+        for (name, segment) in context.workspace.experience().enabled() {
             let membership = match kept.filter(|kept| kept.revision >= segment.revision) {
                 Some(kept) => Some(kept.segments.contains(&segment.id)),
                 None => {

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::{CustomerRow, Rows, WorkspaceProgress};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::rollup::Consent;
@@ -143,7 +144,7 @@ impl<'a> Differences<'a> {
         };
         let withdrawn = &self.withdrawn(holder, row.as_deref(), &before)?;
         let comparison = Comparison { present, earlier, cover, withdrawn, at: self.at };
-        let (now, mut transitions) = comparison.run(&workspace.experience.row, &before);
+        let (now, mut transitions) = comparison.run(&workspace.experience().row, &before);
         transitions.retain(|one| self.has_audiences || !one.is_of_audience);
         if now != before.segments {
             self.entries += 1 + now.len() + before.merged.len() + transitions.len();
@@ -256,7 +257,7 @@ impl<'a> Differences<'a> {
         row: Option<&CustomerRow>,
         before: &StandingsRow,
     ) -> Result<BTreeMap<String, Timestamp>, Error> {
-        let is_needed = self.context.workspace.experience.row.segments.values().any(|segment| {
+        let is_needed = self.context.workspace.experience().row.segments.values().any(|segment| {
             before.segments.get(&segment.id).is_some_and(|one| one.audience == Audience::Unknown)
                 && row.is_some_and(|row| !row.has_consent(segment, self.at))
         });

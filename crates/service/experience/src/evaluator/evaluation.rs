@@ -14,7 +14,7 @@ use acquaint_experience_model::Basis;
 use acquaint_experience_rows::accounts::{AccountRows, Table};
 use acquaint_experience_rows::customers::{CustomerRow, Rows, Scan, Timeline, WorkspaceProgress};
 use acquaint_experience_rows::records::{BasisRow, Records};
-use acquaint_experience_rows::{Write, encode};
+use acquaint_experience_rows::{HasExperience, Write, encode};
 use acquaint_feed::FeedCursor;
 use acquaint_feed_reader::{Changed, Customer, IndexPart, Part, Workers, WorkspaceChanges};
 use acquaint_identity::{IdentifierId, ProfileView};
@@ -111,7 +111,7 @@ pub(crate) fn step(
         || part.is_lost
         || changes.all
         || holders.is_none();
-    let has_deleted = follow_definitions(&mut progress, &workspace.experience.row, is_stale);
+    let has_deleted = follow_definitions(&mut progress, &workspace.experience().row, is_stale);
     let has_pages = progress.scan.is_some() || progress.is_due(at);
     let tasks = changes.subjects() + if has_pages { CUSTOMERS_MAX } else { 0 };
     let mut workers = Workers::open(&segments.local, workspace, tasks)?;
@@ -120,7 +120,7 @@ pub(crate) fn step(
         progress.lineage = context.view.feed_span(workspace.identity_group)?.through;
     }
     // Only segments need causes.
-    if workspace.experience.enabled().next().is_some() {
+    if workspace.experience().enabled().next().is_some() {
         named.read(&segments.local.replica().feed, workers.latest(), from)?;
     }
     progress.is_maintained |= changes.all && named.of_all().has(Causes::MAINTENANCE);
@@ -133,7 +133,7 @@ pub(crate) fn step(
         AccountRows { view: &derived, workspace },
         Records { view: &derived, workspace: workspace.id },
     );
-    let (definitions, aliases) = (&workspace.experience.definitions, &workspace.story.aliases);
+    let (definitions, aliases) = (&workspace.experience().definitions, &workspace.story.aliases);
     // Stale rows can have missed a revision.
     let clears_records =
         records.basis()?.is_some_and(|row| is_stale || !row.basis.covers(definitions, aliases));

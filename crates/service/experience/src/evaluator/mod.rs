@@ -21,7 +21,7 @@ use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_experience_model::Measure;
 use acquaint_experience_rows::customers::{HEAD, Head, WorkspaceProgress};
-use acquaint_experience_rows::{FOLDER, FORMAT, damaged, decode, encode};
+use acquaint_experience_rows::{FOLDER, FORMAT, HasExperience, damaged, decode, encode};
 use acquaint_feed::FeedCursor;
 use acquaint_feed_reader::{Index, Part, Reader};
 use acquaint_priority::Priority;
@@ -97,7 +97,7 @@ impl SegmentEvaluator {
     fn has_segments(&self) -> bool {
         let Some(segments) = self.segments.upgrade() else { return false };
         let workspaces = segments.local.workspaces().all();
-        workspaces.iter().any(|workspace| workspace.experience.enabled().next().is_some())
+        workspaces.iter().any(|workspace| workspace.experience().enabled().next().is_some())
     }
 
     fn has_accounts(&self) -> bool {
@@ -293,7 +293,7 @@ impl State {
         part: &mut Part,
         at: Timestamp,
     ) -> Result<(), Error> {
-        let (id, definitions) = (workspace.id, &workspace.experience.row);
+        let (id, definitions) = (workspace.id, &workspace.experience().row);
         if definitions.evaluated > 0 && segments.local.group(workspace.identity_group)?.is_leader()
         {
             self.recorders.entry(id).or_default();

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use acquaint_api::Position;
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::Rows;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
@@ -178,7 +179,7 @@ impl Recorder {
         }
         let end = segments.local.replica().feed.end(&context.view)?;
         let (position, revision) =
-            (segments.position_of(&end).to_string(), context.workspace.experience.row.evaluated);
+            (segments.position_of(&end).to_string(), context.workspace.experience().row.evaluated);
         let empty = TransitionsRow { time, revision, position, customers: Vec::new() };
         let rows = in_rows(differences.customers, &empty);
         self.number = Some(after + rows.len() as u64);

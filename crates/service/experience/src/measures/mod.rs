@@ -6,16 +6,16 @@ mod ranking;
 
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Scope, with_sections};
+use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::experience::{
     IntervalBody, MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody,
     PopulationQuery, PreviousBody,
 };
 use acquaint_error::Error;
-use acquaint_experience_model::{
-    By, Data, Figure, Interval, Measure, Outcome, Question, Selection, Sum,
-};
+use acquaint_experience_model::{By, Figure, Interval, Measure, Outcome, Question, Selection, Sum};
+use acquaint_experience_rows::{HasExperience, with_sections};
 use acquaint_profile::Day;
+use acquaint_profile::reading::Data;
 use acquaint_query::json_number;
 
 use crate::Segments;
@@ -129,11 +129,12 @@ impl Population<'_> {
     pub(crate) fn shows(&self, question: &Question) -> bool {
         let workspace = self.context.workspace;
         let mut reads = with_sections(
-            question.reads(&workspace.experience.definitions),
+            question.reads(&workspace.experience().definitions),
             &workspace.story.aliases,
         );
-        reads
-            .retain(|data| *data != Data::Texts || workspace.experience.stage_reads.contains(data));
+        reads.retain(|data| {
+            *data != Data::Texts || workspace.experience().stage_reads.contains(data)
+        });
         // A profile has sums. The days of single answers and orders are a part of the interactions.
         reads.extend(
             (question.by.is_some()
@@ -233,7 +234,7 @@ impl Population<'_> {
         let workspace = self.context.workspace;
         let disclosed = self.context.disclosure().of_customer(workspace, [], true);
         let (settings, before) =
-            (workspace.experience.definitions.settings().to_json(), outcome.groups.len());
+            (workspace.experience().definitions.settings().to_json(), outcome.groups.len());
         outcome.groups.retain(|(name, figure)| {
             let mut declared = settings["touchpoint"].as_array().into_iter().flatten();
             declared.any(|one| one["name"] == name.as_str())

@@ -6,6 +6,7 @@ use acquaint_access::Caller;
 use acquaint_api::experience::PopulationQuery;
 use acquaint_error::Error;
 use acquaint_experience_model::{By, Measure, Question, Zone};
+use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{Day, Timestamp};
 
 use crate::Segments;
@@ -28,7 +29,7 @@ impl Segments {
     /// The period of a query.
     pub(crate) fn period(&self, caller: &Caller, query: &PopulationQuery) -> Result<Period, Error> {
         let (workspace, now) = (self.local.workspace(caller.workspace)?, self.now());
-        let zone = workspace.experience.definitions.settings().zone();
+        let zone = workspace.experience().definitions.settings().zone();
         let to = day("to", query.to.as_deref(), zone)?.unwrap_or(zone.day(now));
         let from = match (day("from", query.from.as_deref(), zone)?, &query.within) {
             (Some(_), Some(_)) => return Err(invalid("`within` contradicts `from`")),

@@ -9,9 +9,11 @@ use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{MeasureQuery, RankedCustomerBody, RankingBody};
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
 use acquaint_error::Error;
-use acquaint_experience_model::{By, Data, Selection, Share};
+use acquaint_experience_model::{By, Selection, Share};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::ProfileId;
+use acquaint_profile::reading::Data;
 use acquaint_query::{json_number, page_size};
 use serde_json::{Value, json};
 
@@ -169,7 +171,7 @@ impl Population<'_> {
         // The text behind a sentiment can be that of an answer.
         let shows_answers = context.disclosure().shows_data(&[Data::Surveys]);
         if let Some(witness) = share.witness.filter(|one| shows_answers || !one.can_be_answer()) {
-            let definitions = &context.workspace.experience.definitions;
+            let definitions = &context.workspace.experience().definitions;
             evaluated(context, &view, definitions, interactions, |customer, disclosed| {
                 let text = customer.at(self.at).text_of(&witness);
                 comment = text.map(|text| disclosed.text(&text).into_owned());

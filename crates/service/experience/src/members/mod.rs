@@ -17,6 +17,7 @@ use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
 use acquaint_api::profiles::Section;
 use acquaint_error::Error;
 use acquaint_experience_model::{Customer, Definitions, WORK_MAX};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::ProfileId;
 use acquaint_query::{Depth, MEASURED_DATA, ReadContext, customer_name, page_size, profile_key};
@@ -84,7 +85,7 @@ impl Segments {
             disclosure.require_data(disclosure.shows_data(&MEASURED_DATA), "a persona")?;
             let [mut channels, mut categories, mut friction, mut answers] =
                 [const { Vec::new() }; 4];
-            let definitions = &context.workspace.experience.definitions;
+            let definitions = &context.workspace.experience().definitions;
             let (sample, _) =
                 population.sample(definitions, PERSONA_MEMBERS, |_, customer, disclosed| {
                     let moment = customer.at(population.at);
@@ -134,7 +135,7 @@ impl Segments {
         let read = self.query.read(caller, Action::ExplainMembership, move |_, context| {
             let condition = condition(&readable(context, &segment)?)?;
             let definitions =
-                context.workspace.experience.definitions.with(&segment, condition.clone());
+                context.workspace.experience().definitions.with(&segment, condition.clone());
             let view = context.profile(&key)?;
             let body = evaluated(context, &view, &definitions, &mut 0, |customer, _| {
                 let moment = customer.at(at);

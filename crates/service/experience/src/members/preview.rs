@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, with_sections};
+use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
 use acquaint_error::Error;
 use acquaint_experience_model::account::exclude_claims;
 use acquaint_experience_model::{ComputedTrait, Condition, Coverage, FieldCoverage};
+use acquaint_experience_rows::{HasExperience, with_sections};
 
 use crate::Segments;
 use crate::definitions::{check_namespaces, invalid_segment, stored_definition};
@@ -31,7 +32,7 @@ impl Segments {
         let mut when = request.when.clone().unwrap_or_default();
         check_namespaces(&workspace, &when, "/when")?;
         let stored =
-            request.name.as_ref().map(|name| stored_definition(&workspace.experience, name));
+            request.name.as_ref().map(|name| stored_definition(workspace.experience(), name));
         let stored = stored.unwrap_or_default();
         exclude_claims(&mut when, &stored["when"]);
         let condition = Condition::parse(&when).map_err(invalid_segment)?;
@@ -40,7 +41,7 @@ impl Segments {
         let read = move |population: &Population<'_>| {
             let context = population.context;
             let (known, disclosure) =
-                (&context.workspace.experience.definitions, context.disclosure());
+                (&context.workspace.experience().definitions, context.disclosure());
             known.check(&name, &condition).map_err(invalid_segment)?;
             let reads = with_sections(known.reads(&condition), &context.workspace.story.aliases);
             disclosure.require_data(disclosure.shows_data(&reads), "the condition")?;
@@ -79,7 +80,7 @@ impl Population<'_> {
         definition: &ComputedTrait,
         proposes: bool,
     ) -> Result<Vec<String>, Error> {
-        let definitions = self.context.workspace.experience.definitions.trying(definition);
+        let definitions = self.context.workspace.experience().definitions.trying(definition);
         let (mut coverage, mut has_value) = (Coverage::of_computed(definition), false);
         let (sample, is_all) = self.sample(&definitions, TRIAL_CUSTOMERS, |_, customer, _| {
             let moment = customer.at(self.at);

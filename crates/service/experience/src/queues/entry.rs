@@ -3,6 +3,7 @@
 use acquaint_api::experience::{QueueEntryBody, QueueName, TaskKind};
 use acquaint_error::Error;
 use acquaint_experience_model::{About, Thread};
+use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::queues::tasks;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
@@ -31,7 +32,7 @@ impl Population<'_> {
             return Ok(None);
         };
         let folded = context.fold(&view)?;
-        let definitions = &context.workspace.experience.definitions;
+        let definitions = &context.workspace.experience().definitions;
         let past = context.recorded_past(&view, &folded, definitions, Depth::Notable)?;
         let customer = past.customer();
         let moment = customer.at(self.at);

@@ -15,6 +15,7 @@ use acquaint_api::experience::{
 };
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_SECONDS_MAX};
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{ProfileId, purpose_key};
 use acquaint_query::{ReadContext, page_size};
 use acquaint_storage::row::{MembershipCause, Silence, Transition, TransitionsRow};
@@ -108,7 +109,7 @@ impl Segments {
         limit: usize,
         is_wanted: impl Fn(&str, bool) -> bool,
     ) -> Result<Option<Page>, Error> {
-        let (workspace, experience) = (context.workspace.id, &context.workspace.experience);
+        let (workspace, experience) = (context.workspace.id, context.workspace.experience());
         let disclosure = context.disclosure();
         let visible =
             experience.row.segments.iter().filter(|(name, _)| experience.shows(name, disclosure));

@@ -11,6 +11,7 @@ use acquaint_access::{Disclosure, now};
 use acquaint_api::experience::{TransitionBody, TransitionKind};
 use acquaint_api::limits::CHANGES_PAGE_DEFAULT;
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
@@ -168,7 +169,7 @@ impl Segments {
     ) -> Result<Corrections, Error> {
         let known = self.local.workspace(workspace)?;
         let needs_consent = |change: &TransitionBody| {
-            let segment = known.experience.row.segments.get(&change.segment);
+            let segment = known.experience().row.segments.get(&change.segment);
             change.kind == TransitionKind::Entered
                 && segment.is_some_and(|one| one.purpose.is_some())
         };
@@ -234,7 +235,7 @@ fn is_dropped(
 ) -> Result<bool, Error> {
     let (id, is_entry) = (profile_of(change)?, change.kind == TransitionKind::Entered);
     // A deleted segment sends no exits, and its purpose is unknown.
-    let Some(segment) = context.workspace.experience.row.segments.get(&change.segment) else {
+    let Some(segment) = context.workspace.experience().row.segments.get(&change.segment) else {
         return Ok(is_entry);
     };
     if attempt == Attempt::Replay {

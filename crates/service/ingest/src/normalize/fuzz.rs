@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use acquaint_access::Workspace;
+use acquaint_access::{Memo, StoredExperience, Workspace};
 use acquaint_api::tracking::Message;
 use acquaint_fuzz::Target;
 use acquaint_identity::Trust;
@@ -35,7 +35,10 @@ fn workspace() -> Workspace {
         consent_purposes: Default::default(),
         opt_outs: Default::default(),
         trait_rules: Default::default(),
-        experience: Arc::default(),
+        stored_experience: Arc::new(StoredExperience {
+            row: Default::default(),
+            parsed: Memo::default(),
+        }),
         settings_hash: 0,
         quotas: QuotasRow::default(),
         privacy: Arc::default(),

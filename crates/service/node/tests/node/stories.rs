@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use acquaint_api::profiles::{FactStatement, ProfileBody};
 use acquaint_config::Config;
+use acquaint_experience_rows::HasExperience;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_query::{Depth, LookupOptions, ReadContext};
@@ -89,7 +90,7 @@ async fn story_and_measures_read_each_interaction_once() {
         };
         let (alone, shared) = (context.fold(&view).unwrap(), context.fold(&view).unwrap());
         let past = |depth| {
-            let (definitions, mut ids) = (&workspace.experience.definitions, Vec::new());
+            let (definitions, mut ids) = (&workspace.experience().definitions, Vec::new());
             context
                 .past(&view, &shared, definitions, depth, |one| ids.push(one.message_id.clone()))
                 .unwrap();

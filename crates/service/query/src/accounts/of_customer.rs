@@ -8,10 +8,10 @@ use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{ACCOUNTS_FIELD, AccountBody};
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
 use acquaint_error::Error;
-use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::AccountRows;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
+use acquaint_profile::reading::Data;
 
 use super::member::Members;
 use super::pages::FEW_ROWS_MAX;

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_error::Error;
-use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
 use acquaint_experience_rows::decode;
+use acquaint_profile::reading::Data;
 use data_encoding::HEXLOWER;
 use serde::Serialize;
 

@@ -6,11 +6,11 @@ use acquaint_access::Disclosed;
 use acquaint_api::accounts::{AccountBody, AccountNpsBody, AccountTraitOriginBody};
 use acquaint_api::profiles::{MoneyBody, WithheldBody, WithheldReason};
 use acquaint_error::Error;
-use acquaint_experience_model::Data;
 use acquaint_experience_model::account::{OrderTotals, Totals};
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Value;
+use acquaint_profile::reading::Data;
 use serde_json::Number;
 
 use super::masks::identifying_words;

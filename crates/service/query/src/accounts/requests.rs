@@ -6,8 +6,8 @@ use acquaint_access::{Action, Caller, Disclosure};
 use acquaint_api::ProfileKey;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_error::Error;
-use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::AccountRows;
+use acquaint_profile::reading::Data;
 
 use super::pages;
 use crate::threads::any_read;

@@ -19,12 +19,12 @@ use acquaint_api::changes::{
     DerivedSections,
 };
 use acquaint_error::Error;
-use acquaint_experience_model::Data;
 use acquaint_experience_rows::accounts::{AccountRows, Affiliation, MemberRow, Table, member_of};
 use acquaint_experience_rows::customers::Rows;
-use acquaint_experience_rows::decode;
+use acquaint_experience_rows::{HasExperience, decode};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
+use acquaint_profile::reading::Data;
 use acquaint_storage::row::FactSections;
 use futures::future::BoxFuture;
 
@@ -136,7 +136,7 @@ impl Request {
 
     /// The requested sections of which the caller can see anything.
     fn visible(&self, context: &ReadContext<'_>) -> DerivedSections {
-        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let (experience, disclosure) = (context.workspace.experience(), &context.disclosure);
         let (mut visible, mut computed) = (self.sections, experience.definitions.computed().keys());
         visible.segments &=
             experience.enabled().any(|(name, _)| experience.shows(name, disclosure));
@@ -223,7 +223,7 @@ impl Named {
     ) -> Result<(), Error> {
         let has_segments = visible.segments
             && context.disclosure.shows_data(&[Data::Groups])
-            && !context.workspace.experience.definitions.account_traits().is_empty();
+            && !context.workspace.experience().definitions.account_traits().is_empty();
         if !has_segments && !visible.accounts {
             return Ok(());
         }

@@ -7,6 +7,7 @@ use acquaint_access::{Caller, Disclosure, now};
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::WithheldBody;
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
@@ -100,13 +101,13 @@ pub(super) async fn traits(
 
 fn computed_names(query: &Query, caller: &Caller) -> Result<Vec<String>, Error> {
     let workspace = query.local.workspace(caller.workspace)?;
-    Ok(workspace.experience.definitions.computed().keys().cloned().collect())
+    Ok(workspace.experience().definitions.computed().keys().cloned().collect())
 }
 
 /// The enabled segments, and whether the caller may see each.
 fn audiences(query: &Query, caller: &Caller) -> Result<Vec<(String, bool)>, Error> {
     let workspace = query.local.workspace(caller.workspace)?;
-    let (experience, disclosure) = (&workspace.experience, Disclosure::to(caller, &workspace)?);
+    let (experience, disclosure) = (workspace.experience(), Disclosure::to(caller, &workspace)?);
     let enabled = experience.enabled();
     Ok(enabled.map(|(name, _)| (name.clone(), experience.shows(name, &disclosure))).collect())
 }

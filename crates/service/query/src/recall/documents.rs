@@ -7,10 +7,12 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Disclosed;
 use acquaint_error::Error;
-use acquaint_profile::reading::{Aliases, SIDES, Side, WORDS, id_of, is_reference, plain_name};
+use acquaint_profile::reading::{
+    Aliases, SIDES, Side, WORDS, id_of, is_reference, plain_name, readable,
+};
 use acquaint_profile::{Channel, Interaction, Timestamp, Value};
 use acquaint_recall::Corpus;
-use acquaint_story::{longest_pause_ms, readable};
+use acquaint_story::longest_pause_ms;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::traits::Statements;

@@ -19,8 +19,8 @@ use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_experience_model::{Definitions, Entry, History};
-use acquaint_experience_rows::Write;
 use acquaint_experience_rows::records::{Coverage, Records};
+use acquaint_experience_rows::{HasExperience, Write};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Interaction;
 use acquaint_profile::reading::Reading;
@@ -74,7 +74,7 @@ impl ReadContext<'_> {
         folded: &Folded,
         is_outdated: bool,
     ) -> Result<Record<'r>, Error> {
-        let definitions = &self.workspace.experience.definitions;
+        let definitions = &self.workspace.experience().definitions;
         let mut replaced = Vec::new();
         if let Some((coverage, pages)) = Pages::read(records, view.canonical)? {
             replaced = pages.stored_numbers().to_vec();

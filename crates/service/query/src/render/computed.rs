@@ -12,6 +12,7 @@ use acquaint_api::experience::COMPUTED_FIELD;
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
 use acquaint_error::Error;
 use acquaint_experience_model::{ComputedTrait, Customer};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Timestamp, Value};
 use serde_json::Map;
@@ -44,7 +45,7 @@ impl<'a> Wanted<'a> {
         asked: ComputedFields,
         names: &BTreeSet<String>,
     ) -> Result<Self, Error> {
-        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let (experience, disclosure) = (context.workspace.experience(), &context.disclosure);
         let all = experience.only_computed.computed();
         if let Some(name) = names.iter().find(|name| !all.contains_key(*name)) {
             let message =
@@ -94,7 +95,7 @@ impl<'a> Wanted<'a> {
             let values = self.traits.map(|_| Map::new());
             return Ok(ComputedJson { values, withheld, ..ComputedJson::default() });
         };
-        let (definitions, mut sent) = (&workspace.experience.only_computed, BTreeSet::new());
+        let (definitions, mut sent) = (&workspace.experience().only_computed, BTreeSet::new());
         let (past, own);
         let customer = match shared {
             Some(customer) => customer,

@@ -11,9 +11,11 @@ use acquaint_api::experience::{
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
 use acquaint_error::Error;
-use acquaint_experience_model::{Customer, Data, Emotion, Measures, Number, Points, Score};
+use acquaint_experience_model::{Customer, Emotion, Measures, Number, Points, Score};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
+use acquaint_profile::reading::Data;
 
 use super::accounts::OwnAccounts;
 use super::computed::Wanted;
@@ -52,7 +54,7 @@ impl ExperienceJson {
         // Without computed traits, a context costs the same after any number of clicks.
         let is_recent = options.story && !asked.segments && !wanted.may_share(context);
         let depth = if is_recent { Depth::Recent } else { Depth::Notable };
-        let definitions = &context.workspace.experience.definitions;
+        let definitions = &context.workspace.experience().definitions;
         let is_asked = asked.segments || asked.measures || asked.stage || asked.emotion;
         let past = (is_asked && disclosed.has_consent())
             .then(|| context.recorded_past(view, folded, definitions, depth))
@@ -97,7 +99,7 @@ impl ExperienceJson {
         disclosed: &Disclosed<'_>,
         asked: ExperienceFields,
     ) {
-        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let (experience, disclosure) = (context.workspace.experience(), &context.disclosure);
         let shows_segments =
             experience.enabled().all(|(name, _)| experience.shows(name, disclosure));
         for (field, is_asked, is_whole) in [
@@ -123,7 +125,7 @@ impl ExperienceJson {
         customer: &Customer<'_>,
         at: Timestamp,
     ) {
-        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let (experience, disclosure) = (context.workspace.experience(), &context.disclosure);
         let shows_stage = disclosure.shows_data(&experience.stage_reads);
         let shows_emotion = disclosure.shows_data(&EMOTION_DATA);
         let moment = customer.at(at);

@@ -5,6 +5,7 @@ use acquaint_api::ErrorCode;
 use acquaint_api::story::Period;
 use acquaint_error::Error;
 use acquaint_experience_model::Zone;
+use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{Day, Timestamp};
 
 use crate::{Query, ReadContext};
@@ -19,7 +20,7 @@ impl Query {
             return Ok(period);
         }
         let workspace = self.local.workspace(caller.workspace)?;
-        let zone = workspace.experience.definitions.settings().zone();
+        let zone = workspace.experience().definitions.settings().zone();
         // Two times in the wrong order give an empty page, as in each release.
         let days = period.from.as_ref().zip(period.to.as_ref());
         if let Some((from, to)) =
@@ -36,7 +37,7 @@ impl Query {
 impl ReadContext<'_> {
     /// The name of the workspace's time zone, unless it is UTC.
     pub(crate) fn time_zone(&self) -> Option<&str> {
-        let zone = self.workspace.experience.definitions.settings().zone();
+        let zone = self.workspace.experience().definitions.settings().zone();
         (!zone.is_utc()).then(|| zone.name())
     }
 }

@@ -24,6 +24,7 @@ use acquaint_api::profiles::{
     SubjectTransitionBody,
 };
 use acquaint_error::Error;
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp};
 use acquaint_query::names_sharers;
@@ -154,7 +155,7 @@ impl Export<'_, '_> {
     fn profile(&mut self, view: &ProfileView) -> Result<(), Ended> {
         let (context, at) = (self.context, now());
         let (folded, disclosed) = (&context.fold(view)?, &context.disclosed_apart());
-        let is_defined = !context.workspace.experience.definitions.computed().is_empty();
+        let is_defined = !context.workspace.experience().definitions.computed().is_empty();
         let experience = ExperienceFields::own(is_defined);
         let options = &LookupOptions { story: true, experience, ..LookupOptions::default() };
         let told = context.story(view, folded, disclosed, Depth::Recent)?;
@@ -230,7 +231,7 @@ impl Export<'_, '_> {
             let own = row.customers.iter().filter(|one| self.person.ids.contains(&one.profile));
             let all = own.flat_map(|one| &one.transitions);
             all.filter(|one| !one.is_of_audience).try_for_each(|transition| {
-                let mut segments = workspace.experience.row.segments.iter();
+                let mut segments = workspace.experience().row.segments.iter();
                 let segment = segments.find(|(_, segment)| segment.id == transition.segment);
                 self.document.item(&SubjectTransitionBody {
                     time: row.time.to_string(),

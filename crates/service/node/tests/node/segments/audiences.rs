@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::Service;
+use acquaint_experience_rows::HasExperience;
 use acquaint_node::{NodeService, Timestamp};
 use acquaint_storage::command::{LifecycleCommand, RegistryCommand, Trace};
 use acquaint_storage::row::{Audience, Standing, StandingsRow};
@@ -209,7 +210,7 @@ async fn standings_of_version_1_keep_their_bytes_and_get_their_exits() {
     // The earlier release knew three members, and nothing of the withdrawal.
     shop.node.stop_workers().await;
     let (local, workspace) = (&shop.node.local, caller(&shop.node).workspace);
-    let id = local.workspace(workspace).unwrap().experience.row.segments["gold"].id;
+    let id = local.workspace(workspace).unwrap().experience().row.segments["gold"].id;
     let standing = Standing { since, fired: since, audience: Audience::Unknown };
     let row = StandingsRow { segments: BTreeMap::from([(id, standing)]), ..Default::default() };
     let mut standings = Vec::new();

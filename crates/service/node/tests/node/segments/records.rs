@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use acquaint_api::imports::{ImportRun, ImportUndoRequest};
 use acquaint_api::{ProfileQuery, Service};
+use acquaint_experience_rows::HasExperience;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Timestamp;
 use acquaint_query::{Depth, Past, ReadContext};
@@ -54,7 +55,7 @@ fn message(rng: &mut StdRng, start: i64) -> Value {
 
 /// Everything that an evaluation gives.
 fn results(past: &Past<'_>, context: &ReadContext<'_>, at: Timestamp) -> String {
-    let (customer, definitions) = (past.customer(), &context.workspace.experience.definitions);
+    let (customer, definitions) = (past.customer(), &context.workspace.experience().definitions);
     let moment = customer.at(at);
     let explained = Vec::from_iter(definitions.segments().values().map(|one| moment.explain(one)));
     let own = (moment.measures(), moment.stage(), moment.contribution(), customer.is_truncated());
@@ -66,7 +67,7 @@ impl Shop {
     fn compare_records(&self, at: Timestamp, when: &str) -> usize {
         let workspace = self.node.local.workspace(caller(&self.node).workspace).unwrap();
         let context = ReadContext::for_derived_data(&self.node.local, &workspace).unwrap();
-        let (definitions, mut served) = (&workspace.experience.definitions, 0);
+        let (definitions, mut served) = (&workspace.experience().definitions, 0);
         for (user, depth) in USERS.iter().flat_map(|one| DEPTHS.map(|depth| (one, depth))) {
             let Ok(view) = context.profile(&key(&format!("user_id:{user}"))) else { continue };
             let folded = context.fold(&view).unwrap();
@@ -82,7 +83,7 @@ impl Shop {
     /// Compares the kept members with an evaluation of the stored messages.
     async fn compare_members(&self, at: Timestamp, when: &str) {
         let workspace = self.node.local.workspace(caller(&self.node).workspace).unwrap();
-        let definitions = &workspace.experience.definitions;
+        let definitions = &workspace.experience().definitions;
         for name in definitions.segments().keys() {
             let (kept, mut expected) = (self.members(name).await, BTreeSet::new());
             let context = ReadContext::for_derived_data(&self.node.local, &workspace).unwrap();

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::{ErrorCode, Service};
+use acquaint_experience_rows::HasExperience;
 use acquaint_identity::Trust;
 use acquaint_node::NodeService;
 use acquaint_storage::command::{CLAIMS_COMMANDS, COMMANDS, RegistryCommand};
@@ -48,7 +49,7 @@ async fn a_stored_condition_keeps_reading_claims_and_a_new_one_does_not() {
 
     // The definitions as version 0.2.0 has stored them.
     let workspace = caller(&shop.node).workspace;
-    let mut row = shop.node.local.workspace(workspace).unwrap().experience.row.clone();
+    let mut row = shop.node.local.workspace(workspace).unwrap().experience().row.clone();
     row.revision += 1;
     (row.evaluated, row.settings) = (row.revision, Some(stages.to_string()));
     row.segments.get_mut("old").unwrap().when = leaf.to_string();

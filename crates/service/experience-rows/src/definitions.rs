@@ -1,14 +1,14 @@
 //! The segments, computed traits and settings of a workspace, each with the data that it reads.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use acquaint_experience_model::{ComputedTrait, Condition, Data, Definitions, Fit, Settings};
+use acquaint_access::{Disclosure, Workspace};
+use acquaint_experience_model::{ComputedTrait, Condition, Definitions, Fit, Settings};
 use acquaint_profile::FactEvent;
-use acquaint_profile::reading::Aliases;
+use acquaint_profile::reading::{Aliases, Data};
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
 use serde_json::{Map, Value};
-
-use crate::Disclosure;
 
 /// The member of the stored settings that has the computed traits.
 const COMPUTED: &str = "computed_traits";
@@ -52,6 +52,20 @@ impl StoredSettings {
         let probing =
             self.computed.iter().filter(|(_, one)| can_probe(&one["of"]["where"].to_string()));
         probing.map(|(name, _)| name.as_str()).collect()
+    }
+}
+
+/// Gives a workspace its parsed definitions.
+pub trait HasExperience {
+    /// The definitions. They are parsed at their first use after a change.
+    fn experience(&self) -> &Arc<Experience>;
+}
+
+impl HasExperience for Workspace {
+    fn experience(&self) -> &Arc<Experience> {
+        let stored = &self.stored_experience;
+        let parse = || Arc::new(Experience::of(stored.row.clone(), &self.story.aliases));
+        stored.parsed.get_or_init(parse)
     }
 }
 
