@@ -288,17 +288,10 @@ released: tools
 record-release: released #- Record the data and answers of RELEASE=commit, which `make test` then replays (Linux; RELEASED=its program)
 	@python3 -B tests/releases/record.py "$(RELEASED)" "$(RELEASE)"
 
-.PHONY: upgrade-first
-upgrade-first: tools #- Convert a cluster of release 25b63bb (Linux; builds it)
-	@sh tests/releases/build.sh "$(CARGO_TARGET_DIR)" 25b63bb
-	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
-	python3 -B tests/releases/conversion.py "$(CARGO_TARGET_DIR)/debug/acquaint" "$(CARGO_TARGET_DIR)/releases/25b63bb/acquaint"
-
 .PHONY: upgrade
-upgrade: released #- Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
+upgrade: released #- Convert three nodes of the latest release that were killed during writes (Linux; builds it; RELEASED=its program)
 	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
-	ACQUAINT_TEST_RELEASED_BIN="$(abspath $(RELEASED))" \
-		$(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-tests --test all -- upgrade:: growth:: --ignored --nocapture
+	python3 -B tests/releases/conversion.py "$(CARGO_TARGET_DIR)/debug/acquaint" "$(RELEASED)"
 
 .PHONY: deploy-check
 deploy-check: $(if $(GIVEN),,tools) #- Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)

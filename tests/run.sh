@@ -193,6 +193,7 @@ releases() {
     fi
     python3 -B -m unittest discover --quiet -s tests/releases &&
         python3 -B tests/releases/replay.py "$CARGO_TARGET_DIR/debug/acquaint" &&
+        python3 -B tests/releases/owed.py "$CARGO_TARGET_DIR/debug/acquaint" &&
         python3 -B tests/releases/conversion.py "$CARGO_TARGET_DIR/debug/acquaint"
 }
 
@@ -296,10 +297,6 @@ if has_long_runs; then
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part annotation sh tests/annotation/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
-    part upgrade-fourth make upgrade RELEASE=50c32ef0
-    part upgrade-third make upgrade RELEASE=9af08902
-    part upgrade-format-1 make upgrade RELEASE=e4eb9d30
-    part upgrade-first make upgrade-first
     part image end image
     if [ -f "$optimised" ]; then
         part containers sh tests/containers/run.sh "$optimised"

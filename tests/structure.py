@@ -2,6 +2,7 @@
 
 - Crates depend on each other as the manual allows, and each invariant in it has its tests.
 - A crate uses no crate of a higher group.
+- Only `migrate` knows earlier releases, and only `cli` uses it.
 - A crate has at most one integration program, which includes all its test files. No test is unused.
 - A source file opens with a module comment and has a bounded length.
 - Every relative link has a target, and the manual passes the checks of manual.py.
@@ -23,6 +24,9 @@ PURE_CRATES = ("profile", "identity")
 # The folders of crates/ that make up the server, lowest first.
 GROUPS = ("model", "base", "cluster", "service", "surfaces")
 PREFIX = "acquaint-"
+MIGRATE = "crates/tools/migrate/"
+# The releases whose data only `migrate` reads, by number or in words.
+EARLIER_RELEASE = r"\b(?:release|version|of|in) 0\.[1-3]\.0\b|\b(?:first|previous) release\b"
 
 
 def read_all(ending: str) -> dict[str, str]:
@@ -97,6 +101,18 @@ def groups(crates: dict[str, dict]) -> Iterator[str]:
                 yield f"`{name}` may not use `{used}` of the higher group {folders[used]}"
 
 
+def past(crates: dict[str, dict], sources: dict[str, str], commits: list[str]) -> Iterator[str]:
+    """Finds code outside `migrate` that uses this crate, or that names an earlier release."""
+    for name, crate in crates.items():
+        if name != "cli" and "migrate" in our_dependencies(crate):
+            yield f"`{name}` may not use `migrate`"
+    names = re.compile("|".join([EARLIER_RELEASE, *commits]), re.IGNORECASE)
+    for path, text in sources.items():
+        is_living = path.startswith("crates/") and not path.startswith(MIGRATE)
+        if is_living and (found := names.search(text)):
+            yield f"{path} names an earlier release, which only `migrate` knows: {found[0]}"
+
+
 def lines_without_tests(text: str) -> int:
     """The length of a source file without its inner test modules, wherever they stand."""
     code = TOKENS.sub(lambda token: blank(token.group()), text)
@@ -125,10 +141,12 @@ def links(pages: dict[str, str]) -> Iterator[str]:
 
 def main() -> None:
     crates, pages, sources = read_crates(), read_all(".md"), read_all(".rs")
+    commits = [sample.parent.name for sample in ROOT.glob("tests/releases/*/node.tar.gz")]
     problems = [
         *edges(crates, table(pages, "Allowed edges")),
         *invariants(table(pages, "Invariants"), sources),
         *groups(crates),
+        *past(crates, sources, commits),
         *programs(crates),
         *unit_tests(crates),
         *source_files(sources),

@@ -29,6 +29,18 @@ class Checks(unittest.TestCase):
             [found] = structure.programs({"x": {"targets": [target]}})
         self.assertIn("`mod b;`", found)
 
+    def test_only_migrate_knows_earlier_releases(self):
+        user = {"dependencies": [{"name": "acquaint-migrate", "kind": None}]}
+        sources = {
+            "crates/base/a.rs": "// As release 0.2.0 wrote it.",
+            "crates/base/b.rs": "// The rows of abc1234.",
+            "crates/base/c.rs": "// A later release can add one.",
+            "crates/tools/migrate/d.rs": "// The rows of abc1234.",
+        }
+        found = structure.past({"cli": user, "node": user}, sources, ["abc1234"])
+        culprits = ["`node`", "crates/base/a.rs", "crates/base/b.rs"]
+        self.assertEqual([problem.split()[0] for problem in found], culprits)
+
     def test_a_missing_test_is_found(self):
         [found] = structure.invariants({"safe": {"a", "b"}}, {"a.rs": "fn a() {}"})
         self.assertIn("`b`", found)

@@ -51,6 +51,7 @@ class Node:
         self.program = program.resolve()
         self.folder = folder
         self.address = free_address()
+        self.process: subprocess.Popen[bytes]
         clock = folder / "clock.so"
         subprocess.run(["cc", "-shared", "-fPIC", "-o", clock, CLOCK_SOURCE], check=True)
         self.environment = {
@@ -71,7 +72,7 @@ class Node:
         serve = [self.program, "serve", "--config", "acquaint.toml", "--listen", self.address]
         log = self.folder / "node.log"
         with log.open("w") as output:
-            process = subprocess.Popen(
+            process = self.process = subprocess.Popen(
                 [*serve, *flags],
                 cwd=self.folder,
                 env=self.environment,
@@ -134,9 +135,9 @@ class Node:
             raise RuntimeError(f"{route}: {status} {answer}")
         return answer
 
-    def command(self, *arguments: str) -> str:
-        """The output of a subcommand that must succeed."""
-        done = subprocess.run(
+    def attempt(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+        """The result of a subcommand."""
+        return subprocess.run(
             [self.program, *arguments],
             cwd=self.folder,
             env=self.environment,
@@ -145,6 +146,10 @@ class Node:
             timeout=WAIT_S_MAX,
             check=False,
         )
+
+    def command(self, *arguments: str) -> str:
+        """The output of a subcommand that must succeed."""
+        done = self.attempt(*arguments)
         if done.returncode != 0:
             raise RuntimeError(f"{arguments}: {done.stdout}{done.stderr}")
         return done.stdout

@@ -12,7 +12,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import history
-import surface
 from answers import CLOCK, ask, question
 from messages import SIGNED, consent, fact, login, message, order, send, track
 from node import HERE, Json, Node, until
@@ -113,8 +112,6 @@ def record(program: Path, folder: Path, sample: Path) -> None:
     pack(folder, ["acquaint.toml", "identity.toml"], sample)
     with unpacked(program, sample) as node, node.running(CLOCK):
         until("the same export from the logs", lambda: node.command("export") == export)
-        names = sorted({*surface.routes(node), *surface.flags(node)})
-        (sample / "surface.txt").write_text("".join(f"{name}\n" for name in names))
         (sample / "export.ndjson").write_text(export)
         with (sample / "answers.ndjson").open("w") as answers:
             for one in questions(export, facts, cursor):

@@ -29,7 +29,7 @@ fn check(name: &str, output: &Output) {
 }
 
 /// Reports a skip if it is not.
-fn is_typescript_built() -> bool {
+pub(crate) fn is_typescript_built() -> bool {
     let is_built = repository().join("crates/client/typescript/dist/index.js").exists();
     if !is_built {
         skip("client-typescript", "not built; run `make clients`");

@@ -3,19 +3,17 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use acquaint_testing::{
     Host, ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, apply_layout,
-    assert_same_bytes, binary, form_cluster, import, join_cluster, run_command, stream::sample,
+    assert_same_bytes, form_cluster, import, join_cluster, run_command, stream::sample,
 };
 use serde_json::{Value, json};
 
-use crate::upgrade::{get_until, released, until_swept};
-
+const WITHIN: Duration = Duration::from_secs(120);
 const OPTIONS: ServerOptions = ServerOptions {
     anchors_groups: 4,
     cache_bytes: 32 << 20,
@@ -25,6 +23,19 @@ const OPTIONS: ServerOptions = ServerOptions {
 };
 const HOW: ImportOptions = ImportOptions { batch_messages: 100, in_flight: 2 };
 const SHOPPERS: usize = 8;
+
+/// The first answer to a path that passes a check.
+async fn get_until(node: &Server, path: &str, check: impl Fn(&Value) -> bool) -> Value {
+    let begun = Instant::now();
+    loop {
+        let (status, body) = node.get(path).await;
+        if status == 200 && check(&body) {
+            return body;
+        }
+        assert!(begun.elapsed() < WITHIN, "{path}: {status} {body}\n{}", node.log());
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
 
 /// A visit in a browser, a login there, and an order: two anchors, mostly in different groups.
 fn visit(number: usize) -> [Value; 3] {
@@ -121,16 +132,14 @@ async fn define_segment(node: &Server) {
     succeeded(request.json(&json!({"when": when}))).await;
 }
 
-/// Three nodes of this program, with data that `writer` has stored, and three that have joined.
-async fn six_nodes(writer: PathBuf, stored: &[Value]) -> Vec<Server> {
+/// Three nodes with data, and three that have joined.
+async fn six_nodes(stored: &[Value]) -> Vec<Server> {
     let zones = ["a", "b", "c"];
     let mut nodes = zones.map(|_| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
-    nodes.iter_mut().for_each(|node| node.set_program(writer.clone()));
     form_cluster(&mut nodes.each_mut()).await.unwrap();
     import(&nodes[0], stored, HOW).await;
     for (node, zone) in nodes.iter_mut().zip(zones) {
         node.stop().await;
-        node.set_program(binary());
         node.set_environment(vec![("ACQUAINT_CLUSTER__ZONE".to_owned(), zone.to_owned())]);
         node.restart().await;
     }
@@ -148,9 +157,10 @@ async fn six_nodes(writer: PathBuf, stored: &[Value]) -> Vec<Server> {
     nodes
 }
 
-async fn grow(writer: PathBuf) {
+#[tokio::test(flavor = "multi_thread")]
+async fn three_nodes_grow_to_six_under_load() {
     let mut messages = sample(40, 400);
-    let mut nodes = six_nodes(writer, &messages).await;
+    let mut nodes = six_nodes(&messages).await;
     define_segment(&nodes[4]).await;
     let before = get_until(&nodes[0], "/v1/changes?consistency=strong", |_| true).await;
 
@@ -162,7 +172,6 @@ async fn grow(writer: PathBuf) {
     }
     stop.store(true, Ordering::Relaxed);
     messages.extend((0..load.await.unwrap()).flat_map(visit));
-    until_swept(&nodes).await;
 
     let alone = Server::start(&OPTIONS).await;
     import(&alone, &messages, HOW).await;
@@ -201,15 +210,4 @@ async fn lose_a_group(nodes: &mut [Server], expected: &[Value]) {
     nodes[1..].iter_mut().for_each(Server::spawn);
     nodes[4].wait_until_ok("/health/ready").await.unwrap();
     assert!(answers(&nodes[4]).await == expected, "after the restart");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_grow_to_six_under_load() {
-    grow(binary()).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs a released program: make upgrade"]
-async fn a_cluster_of_a_release_grows() {
-    grow(released()).await;
 }

@@ -151,7 +151,7 @@ async fn people_at_one_address_stay_apart_and_earlier_rows_count_once() {
     import_text(&server, "family.csv", family);
     assert_eq!(consents(&server, "home").await, json!({"newsletter": false}));
 
-    // Release e4eb9d30 sent the same messages without the name in the id.
+    // Messages are duplicates also if their anonymous id lacks the name.
     std::fs::write(server.dir().join("old.csv"), list("info@old.example")).unwrap();
     let preview = import(&server, "old.csv", &["--dry-run"]);
     let earlier = preview["lines"].as_array().unwrap().iter().map(|line| {
@@ -181,7 +181,7 @@ async fn a_delivery_is_imported_and_lifts_no_cancellation() {
         table += &format!("A{id},ada,10,{status},2025-03-01,2025-03-02,2025-03-04\n");
     }
     std::fs::write(server.dir().join("orders.csv"), table).unwrap();
-    // Release 9af08902 proposed this target.
+    // Another target for the date makes no second order.
     import(
         &server,
         "orders.csv",

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 
 use acquaint_power_loss::{DiskOptions, FsyncMode};
 use acquaint_testing::{
-    Host, Isolation, Ledger, PoweredServer, ServerOptions, Writer, form_cluster, isolated,
+    Host, Isolation, PoweredServer, SentMessages, ServerOptions, Writer, form_cluster, isolated,
     number_from, seed_from, sized,
 };
 use rand::rngs::ChaCha8Rng;
@@ -134,8 +134,8 @@ impl Site {
         Ok(())
     }
 
-    fn ledger(&self) -> Ledger {
-        let mut ledger = Ledger::default();
+    fn ledger(&self) -> SentMessages {
+        let mut ledger = SentMessages::default();
         for writer in &self.writers {
             ledger.extend(writer.ledger());
         }

@@ -40,7 +40,7 @@ async fn data_exports_and_rejects_are_private() {
     }
     assert_eq!(readable(&server.data_dir()), [] as [PathBuf; 0]);
 
-    // Earlier releases have left it readable.
+    // An operator has left it readable.
     server.stop().await;
     let opened = Command::new("chmod").args(["-R", "go+rX"]).arg(server.data_dir()).status();
     assert!(opened.unwrap().success());

@@ -29,8 +29,7 @@ pub(crate) const VARIABLES: [&str; 3] = ["BENCH_PROFILES", "BENCH_SECONDS", "BEN
 pub(crate) const METHOD: u32 = 4;
 /// The cache size of a single node's store, and of the shared buffers of PostgreSQL.
 pub(crate) const CACHE_BYTES: u64 = 256 << 20;
-/// The default size of the cache of responses. It is not configured, because the first release has
-/// no such key.
+/// The default size of the cache of responses.
 pub const ANSWERS_BYTES_MAX: u64 = 64 << 20;
 /// The write buffers of a node's store.
 const WRITE_BUFFERS_BYTES: u64 = 256 << 20;

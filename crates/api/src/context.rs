@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::ReadOptions;
+use crate::story::Period;
 pub use crate::token::ContextPosition;
 
 /// The parameters of a context.
@@ -16,6 +17,8 @@ pub struct ContextQuery {
     /// Words or a whole question, or several wordings with `|` between them. The context then
     /// counts and shows the matches in the whole history.
     pub topic: Option<String>,
+    /// The period of the matches.
+    pub period: Period,
     /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     pub since: Option<String>,
     /// The form of the facts.

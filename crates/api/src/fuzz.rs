@@ -11,7 +11,6 @@ use serde_json::Value;
 use crate::changes::ChangeCursor;
 use crate::imports::{ImportPage, ImportRun};
 use crate::limits::MESSAGE_ID_CHARS_MAX;
-use crate::profiles::ProfileChangeCursor;
 use crate::tracking::Message;
 use crate::tracking::json::{items, members, read_json};
 use crate::{PageToken, Position, ProfileKey, TokenOrigin, token};
@@ -34,7 +33,6 @@ fn is_token(text: &str) -> bool {
         is_text_of::<PageToken>,
         is_text_of::<ImportPage>,
         is_text_of::<ChangeCursor>,
-        is_text_of::<ProfileChangeCursor>,
     ];
     kinds.iter().filter(|is_of_kind| is_of_kind(text)).count() == 1
 }
@@ -51,13 +49,13 @@ fn damaged(text: &str) -> impl Iterator<Item = String> {
 fn tokens() {
     let origin = TokenOrigin::new(&[0xC1; 16], 300);
     let groups = (0x2000..0x2010).map(|group| (group, 70_000)).collect();
-    let cursor = ChangeCursor { origin, groups };
+    let cursor = ChangeCursor { origin, groups, derived: None };
     let groups = cursor.groups.clone();
     let position = Position { origin, slot_map: 7, identified: true, groups };
     let texts = [
         Position::default().to_string(),
         position.to_string(),
-        ProfileChangeCursor { index: 7, seq: 1 }.to_string(),
+        ChangeCursor { derived: Some((7, cursor.groups.clone())), ..cursor.clone() }.to_string(),
         PageToken { query: 5, time: -12, row: [9; 16] }.to_string(),
         ImportPage { query: 5, anchor: [3; 16], time: -12, row: [9; 16] }.to_string(),
         cursor.to_string(),
@@ -69,10 +67,7 @@ fn tokens() {
     });
     Target::new("tokens", corpus, 4_000).test(|input| {
         let Some((kind, payload)) = input.split_first() else { return false };
-        let mut first = token::Seal::of_version(token::FIRST_VERSION, *kind, payload.len());
-        first.put(payload);
-        let first = first.text();
-        let text = if is_token(&first) { first } else { token::seal(*kind, payload) };
+        let text = token::seal(*kind, payload);
         let is_valid = is_token(&text);
         if is_valid {
             let accepted = damaged(&text).find(|damaged| is_token(damaged));

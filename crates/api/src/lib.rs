@@ -3,6 +3,7 @@
 //! Servers write these types and clients read them, so the two always agree.
 //!
 //! - [`Service`] has one method per use case. The node and the HTTP client implement it.
+//! - [`operations`] declares the plain ones, with their routes.
 //! - [`tracking`] has messages and their verdicts. A [`tracking::Message`] accepts the variations
 //!   between the SDKs.
 //! - [`profiles`] has profiles, timelines, explanations and facts.
@@ -41,6 +42,7 @@ mod fuzz;
 pub mod keys;
 mod lifecycle;
 pub mod limits;
+pub mod operations;
 mod page_token;
 mod position;
 pub mod privacy;
@@ -55,7 +57,7 @@ pub mod story;
 mod token;
 pub mod tracking;
 
-pub use cluster::warning::{DoctorReport, ReloadReport, WarningBody};
+pub use cluster::warning::WarningBody;
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
 pub use lifecycle::{erasure, imports, retention, scrub};
 pub use page_token::PageToken;
@@ -66,7 +68,3 @@ pub use read_options::ReadOptions;
 pub use service::{NdjsonStream, Reply, Service};
 pub use service_error::ServiceError;
 pub use token::{TokenError, TokenOrigin};
-
-/// The earlier name of [`profiles::ProfileChangeCursor`].
-#[deprecated(note = "use `profiles::ProfileChangeCursor`")]
-pub type ChangeCursor = profiles::ProfileChangeCursor;

@@ -66,8 +66,6 @@ ROUTES = (
     ("post", "/v1/webhooks"),
     ("post", "/v1/batch"),
 )
-# Responses that depend on a parameter, and that no route therefore names.
-SCHEMAS = ("DerivedChangesBody",)
 OUTPUT = Path(__file__).resolve().parent / "acquaint" / "models.py"
 HEADER = '''\
 """The models of the API. Written by generate.py from the OpenAPI document; do not edit."""
@@ -227,8 +225,6 @@ def generate(document, routes=ROUTES):
             schema = content.get("content", {}).get("application/json", {}).get("schema")
             if schema:
                 models.type_of(schema, operation["operationId"].title().replace("_", ""))
-    for name in SCHEMAS:
-        models.add(name)
     classes = sorted(models.classes.items())
     classes = [text for name, model in classes for text in class_text(name, *model)]
     # Behind the classes, because these types are evaluated when the module is loaded.

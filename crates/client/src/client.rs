@@ -8,10 +8,10 @@
 use std::time::Duration;
 
 use acquaint_api::ReadOptions;
-use acquaint_api::ReloadReport;
-use acquaint_api::cluster::{AdmissionBody, ProcessBody, ReloadBody};
+use acquaint_api::cluster::AdmissionBody;
+use acquaint_api::profiles::HealthBody;
 use reqwest::header::HeaderValue;
-use reqwest::{Method, RequestBuilder, Response, Url};
+use reqwest::{Method, RequestBuilder, Response, StatusCode, Url};
 use serde::de::DeserializeOwned;
 
 use crate::error::{no_response, refused, unreadable};
@@ -101,43 +101,9 @@ impl Client {
         self.base.as_str().trim_end_matches('/')
     }
 
-    /// Returns the graph of a customer as an SVG image.
-    ///
-    /// # Errors
-    ///
-    /// Fails like [`graph`](Self::graph).
-    pub async fn picture(&self, key: &str, at: &ReadOptions) -> Result<String, ClientError> {
-        let request = self.authorized(Method::GET, &["v1", "profiles", key, "graph"]);
-        let request = request.query(&[("format", "svg")]).query(&parameters(at));
-        let text = self.call(request).await?.text().await;
-        text.map_err(|source| no_response(&self.base, source))
-    }
-
-    /// Returns the version, the settings and the latest problems of the node.
-    ///
-    /// # Errors
-    ///
-    /// Fails without the scope `cluster:admin`.
-    pub async fn process(&self) -> Result<ProcessBody, ClientError> {
-        self.read(self.authorized(Method::GET, &["v1", "node"])).await
-    }
-
-    /// Makes the node read its configuration file again.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the file is invalid. Nothing has changed then.
-    pub async fn reload(&self) -> Result<ReloadBody, ClientError> {
-        Ok(self.reload_report().await?.reload)
-    }
-
-    /// The same, with the warnings about the secrets of the file.
-    ///
-    /// # Errors
-    ///
-    /// Fails like [`reload`](Self::reload).
-    pub async fn reload_report(&self) -> Result<ReloadReport, ClientError> {
-        self.read(self.authorized(Method::POST, &["v1", "node", "reload"])).await
+    /// Returns the health of the node.
+    pub async fn ready(&self) -> Result<HealthBody, ClientError> {
+        self.read(self.request(Method::GET, &["health", "ready"])).await
     }
 
     /// Returns the metrics in the text format of Prometheus.
@@ -146,8 +112,7 @@ impl Client {
     ///
     /// Fails while the node is starting.
     pub async fn metrics(&self) -> Result<String, ClientError> {
-        let text = self.call(self.request(Method::GET, &["metrics"])).await?.text().await;
-        text.map_err(|source| no_response(&self.base, source))
+        self.text(self.request(Method::GET, &["metrics"])).await
     }
 
     /// Forms a cluster with the node as its only member.
@@ -156,7 +121,7 @@ impl Client {
     ///
     /// Fails if the node already belongs to a cluster.
     pub async fn form_cluster(&self) -> Result<(), ClientError> {
-        self.command(self.authorized(Method::POST, &["v1", "cluster", "init"])).await
+        self.read(self.authorized(Method::POST, &["v1", "cluster", "init"])).await
     }
 
     /// Makes the node a member of the cluster that has admitted it.
@@ -166,7 +131,7 @@ impl Client {
     /// Fails if the node already belongs to a cluster.
     pub async fn join_cluster(&self, admission: &AdmissionBody) -> Result<(), ClientError> {
         let request = self.authorized(Method::POST, &["v1", "cluster", "join"]);
-        self.command(request.json(admission)).await
+        self.read(request.json(admission)).await
     }
 
     /// A request without a credential.
@@ -213,13 +178,17 @@ impl Client {
     ) -> Result<T, ClientError> {
         let response = self.call(request).await?;
         let url = response.url().to_string();
+        let is_empty = response.status() == StatusCode::NO_CONTENT;
         let body = response.bytes().await.map_err(|source| no_response(&self.base, source))?;
-        serde_json::from_slice(&body).map_err(|error| unreadable(&url, &error, &body))
+        // The JSON of `()`, the type of a response without a body.
+        let json: &[u8] = if is_empty { b"null" } else { &body };
+        serde_json::from_slice(json).map_err(|error| unreadable(&url, &error, &body))
     }
 
-    /// Sends a request whose response has no body.
-    pub(crate) async fn command(&self, request: RequestBuilder) -> Result<(), ClientError> {
-        self.call(request).await.map(drop)
+    /// Sends a request and reads the response as text.
+    pub(crate) async fn text(&self, request: RequestBuilder) -> Result<String, ClientError> {
+        let text = self.call(request).await?.text().await;
+        text.map_err(|source| no_response(&self.base, source))
     }
 
     /// Sends a request and returns a successful response.

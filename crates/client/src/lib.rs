@@ -15,20 +15,11 @@
 //! # }
 //! ```
 
-mod annotation;
-mod backup;
 mod calls;
 mod certificates;
 mod client;
-mod duplicates;
-mod erasure;
 mod error;
-mod experience;
-mod imports;
-mod layout;
 mod preference_cache;
-mod retention;
-mod review;
 mod service;
 
 pub use certificates::ClientCertificates;

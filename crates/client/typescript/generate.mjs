@@ -68,8 +68,6 @@ const ROUTES = [
   ["post", "/v1/webhooks"],
   ["post", "/v1/batch"],
 ];
-/** Responses that depend on a parameter, and that no route therefore names. */
-const SCHEMAS = ["DerivedChangesBody"];
 const OUTPUT = new URL("src/models.ts", import.meta.url);
 const HEADER =
   "// The models of the API. Written by generate.mjs from the OpenAPI document; do not edit.\n";
@@ -99,7 +97,6 @@ function usedSchemas(document) {
       visit(body?.content?.["application/json"]?.schema);
     }
   }
-  for (const name of SCHEMAS) visit({ $ref: name });
   return schemas;
 }
 

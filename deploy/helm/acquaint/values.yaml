@@ -51,7 +51,7 @@ envSecrets: []
 
 # The account to which a cloud binds the role for the backup. It gets no access to Kubernetes.
 serviceAccount:
-  # Off by default, because pods of 0.1.0 can have their role and pull secrets from `default`.
+  # Without an account of their own, the pods have the role and the pull secrets of `default`.
   create: false
   # Empty: the name of the StatefulSet, or `default` without `create`.
   name: ""
@@ -96,7 +96,7 @@ backup:
   # Name of a volume claim that all pods mount at /backup (ReadWriteMany).
   claim: ""
 
-# Whether the pods run no node, for `acquaint restore` and `acquaint cluster recover`.
+# Whether the pods run no node, for `acquaint restore`, `convert` and `cluster recover`.
 maintenance: false
 
 # No limit for the processor: throttling delays heartbeats.

@@ -189,7 +189,7 @@ async fn the_drill_of_the_manual_works() {
 
 /// The sample is never edited. It has one message in its base, and one in its log.
 #[tokio::test(flavor = "multi_thread")]
-async fn the_first_format_is_restored() {
+async fn a_backup_with_the_first_commands_is_converted() {
     let (target, sample) = (Target::new(), repository().join("tests/tests/backup/sample"));
     std::os::unix::fs::symlink(sample, target.path("sample")).unwrap();
     std::fs::write(target.path("sample.key"), "07".repeat(32)).unwrap();

@@ -98,10 +98,6 @@ async fn every_export_has_the_safeguards() {
         _ => false,
     };
     assert!(whole.lines().filter(is_safeguard).count() > 0, "{whole}");
-    for path in ["/v1/export?safeguards=true", "/v1/export?safeguards=false"] {
-        let request = server.http().get(server.url(path)).bearer_auth(TOKEN);
-        assert_eq!(request.send().await.unwrap().text().await.unwrap(), whole);
-    }
     assert_eq!(at(&server, "export").output().unwrap().stdout, whole.as_bytes());
 
     let copy = node_with(&[]).await;

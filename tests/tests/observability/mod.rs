@@ -132,8 +132,7 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
     let metrics = metrics.text().await.unwrap();
     let file = nodes[0].dir().join("metrics.txt");
     std::fs::write(&file, &metrics).unwrap();
-    // Two released names have no base unit.
-    let check = "grep -v _microseconds_total \"$0\" | promtool check metrics";
+    let check = "promtool check metrics < \"$0\"";
     run("sh", "", &["-c", check, file.to_str().unwrap()]);
     let pages = std::fs::read_dir(repository().join("docs/runbooks")).unwrap();
     let others = [

@@ -49,7 +49,7 @@ async fn no_file_keeps_a_planted_text() {
     // A recovery, and an interrupted restore, conversion, transfer and export leave copies.
     output(&server, "cluster recover --data-dir data --accept-data-loss", 0);
     let data = server.data_dir();
-    let left = ["restoring", "converting/old", "checkpoints/0", "snapshots/registry/1.part"];
+    let left = ["restoring", "converting/old", "snapshots/registry/1.tmp"];
     for folder in left.map(|folder| data.join(folder)) {
         fs::create_dir_all(&folder).and_then(|()| fs::write(folder.join("rows"), ADA)).unwrap();
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Number, Value};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 
 use crate::profiles::{IdentifierBody, MoneyBody, WithheldBody};
 use crate::story::MatterKind;
@@ -15,10 +15,12 @@ pub const ACCOUNTS_FIELD: &str = "accounts";
 pub const HOUSEHOLD: &str = "household";
 
 /// The request for an account with a page of its members.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
 pub struct AccountQuery {
     /// Whether to list only members with an open matter, the latest matter first.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, deserialize_with = "crate::operations::boolean")]
     pub open: bool,
     /// The number of members, 1 to 200; by default 50.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -29,12 +31,14 @@ pub struct AccountQuery {
 }
 
 /// The request for a page of accounts.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
 pub struct AccountsQuery {
     /// Words that the id or the texts among the traits contain, in any letter case.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub q: Option<String>,
-    /// The only kind, such as `household`.
+    /// The only kind, such as `company` or `household`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,
     /// The number of accounts, 1 to 200; by default 50.

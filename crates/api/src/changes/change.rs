@@ -5,13 +5,12 @@ use utoipa::ToSchema;
 
 use super::ChangeCursor;
 use crate::Position;
-use crate::profiles::Section;
 
 /// A page of changes.
 ///
 /// Changes of one customer are in the order in which they happened. Several updates of a profile
 /// can be one change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ChangesBody {
     /// The changes.
     pub changes: Vec<ChangeBody>,
@@ -21,7 +20,7 @@ pub struct ChangesBody {
     /// The position of the page. Reads with it as `after` include the changes, on every node.
     #[schema(value_type = String)]
     pub position: Position,
-    /// Whether there are more changes.
+    /// Whether the reader is not up to date yet. Such a page can be empty.
     pub more: bool,
 }
 
@@ -35,9 +34,10 @@ pub struct ChangeBody {
     pub old: Vec<String>,
     /// The new profile ids. An id in both lists has not changed.
     pub new: Vec<String>,
-    /// The sections that differ in an updated profile. If there are none, any can differ.
+    /// The sections that differ in an updated profile; with `derived` also `segments`, `computed`
+    /// and `accounts`. If there are none, any can differ.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub sections: Vec<Section>,
+    pub sections: Vec<String>,
     /// The cause. It is missing for a consequence of another change, and for a new privacy policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<ChangeCause>,

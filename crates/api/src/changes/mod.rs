@@ -13,9 +13,7 @@ mod webhook;
 
 pub use change::{ChangeBody, ChangeCause, ChangeKind, ChangesBody};
 pub use cursor::ChangeCursor;
-pub use derived::{
-    DerivedChange, DerivedChangesBody, DerivedChangesQuery, DerivedCursor, DerivedSections,
-};
+pub use derived::DerivedSections;
 pub use query::ChangesQuery;
 pub use webhook::{
     DeadLetterBody, DeadLettersBody, DeliveriesBody, DeliveryBody, NewWebhookBody, WebhookBody,

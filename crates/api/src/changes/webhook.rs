@@ -38,11 +38,15 @@ pub struct WebhookBody {
 }
 
 /// A new webhook.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewWebhookBody {
     /// The address that receives the messages, such as `https://shop.example.com/hooks/customers`.
     pub url: String,
+    /// The segments whose triggers it receives, or `*` for all. Without any, it receives the
+    /// changes of customers instead.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub segments: Vec<String>,
 }
 
 /// A webhook with its secret, which is never shown again.

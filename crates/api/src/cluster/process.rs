@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::WarningBody;
+
 /// The process of the node that responds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
@@ -37,6 +39,9 @@ pub struct SettingBody {
 pub struct ReloadBody {
     /// The differences between the settings that were in force and the file.
     pub changes: Vec<SettingChange>,
+    /// The secrets that are published, or differ between the file and the cluster.
+    #[serde(default)]
+    pub warnings: Vec<WarningBody>,
 }
 
 /// A key with different values in two configurations.

@@ -22,13 +22,7 @@ pub struct WorkspaceBody {
     /// Its quotas.
     pub quotas: QuotasBody,
     /// The group with its identity graph, such as `identity-0`.
-    #[serde(default = "first_identity_group")]
     pub identity_group: String,
-}
-
-/// Earlier programs have no other.
-fn first_identity_group() -> String {
-    "identity-0".to_owned()
 }
 
 /// The quotas of a workspace in the whole cluster. 0 is no limit.

@@ -55,6 +55,9 @@ pub struct ComputedTraitBody {
     pub context: bool,
     /// The segments whose conditions name it.
     pub segments: Vec<String>,
+    /// After a `PUT`, the reasons why it reads nothing in a sample of the customers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The computed traits that the caller may read.
@@ -62,22 +65,4 @@ pub struct ComputedTraitBody {
 pub struct ComputedTraitsBody {
     /// The traits, sorted by name.
     pub traits: Vec<ComputedTraitBody>,
-}
-
-/// A stored computed trait, with the result of trying it on some customers.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct CheckedComputedTrait {
-    /// The definition.
-    #[serde(flatten)]
-    pub definition: ComputedTraitBody,
-    /// The reasons why it reads nothing, such as a property that no customer has.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
-}
-
-impl From<ComputedTraitBody> for CheckedComputedTrait {
-    fn from(definition: ComputedTraitBody) -> Self {
-        Self { definition, warnings: Vec::new() }
-    }
 }

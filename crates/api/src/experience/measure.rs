@@ -279,6 +279,11 @@ pub struct CommentBody {
     pub touchpoint: String,
 }
 
+/// The stages, touchpoints, points and thresholds. A missing member has its default.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(value_type = Object)]
+pub struct ExperienceSettings(pub serde_json::Value);
+
 /// The settings and the forecast of a workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]

@@ -20,8 +20,8 @@ pub use annotator::{
 };
 pub use catalog::{CatalogBody, CatalogNameBody, CatalogValueBody};
 pub use computed::{
-    COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD, CheckedComputedTrait, ComputedTraitBody,
-    ComputedTraitRequest, ComputedTraitsBody,
+    COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD, ComputedTraitBody, ComputedTraitRequest,
+    ComputedTraitsBody,
 };
 pub use csv::MEMBERS_CSV_HEADER;
 pub use customer::{
@@ -29,9 +29,9 @@ pub use customer::{
     PointsBody, PointsReasonBody, StageBody,
 };
 pub use measure::{
-    CommentBody, CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, HoldoutBody,
-    IntervalBody, JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody, MeasureGroupBody,
-    MeasureQuery, MeasuresBody, PopulationQuery, PreviousBody, TouchpointBody,
+    CommentBody, CommentsBody, ExperienceBody, ExperienceSettings, ForecastBody, ForecastRequest,
+    HoldoutBody, IntervalBody, JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody,
+    MeasureGroupBody, MeasureQuery, MeasuresBody, PopulationQuery, PreviousBody, TouchpointBody,
 };
 pub use opt_out::{OptOutEntryBody, OptOutsBody, OptOutsQuery};
 pub use overview::Overview;
@@ -43,6 +43,6 @@ pub use segment::{
     SegmentsBody, TriggerBody,
 };
 pub use transition::{
-    SubscriptionRequest, TransitionBody, TransitionCause, TransitionKind, TransitionReason,
-    TransitionsBody, TransitionsQuery,
+    TransitionBody, TransitionCause, TransitionKind, TransitionReason, TransitionsBody,
+    TransitionsQuery,
 };

@@ -56,7 +56,7 @@ pub struct TransitionBody {
     pub cause: TransitionCause,
     /// Whether it is a trigger. Act only on these.
     pub fired: bool,
-    /// The reason why it is no trigger. Transitions of earlier releases can lack it.
+    /// The reason why it is no trigger.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<TransitionReason>,
     /// Whether only the audience has changed, as by a consent. A copy of the members skips it.
@@ -163,17 +163,4 @@ impl TransitionReason {
             Self::IdChanged => "id_changed",
         }
     }
-}
-
-/// A new webhook.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schema(as = NewWebhookBody)]
-pub struct SubscriptionRequest {
-    /// The address that receives the messages, such as `https://shop.example.com/hooks/customers`.
-    pub url: String,
-    /// The segments whose triggers it receives, or `*` for all. Without any, it receives the
-    /// changes of customers instead.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub segments: Vec<String>,
 }

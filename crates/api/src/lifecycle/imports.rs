@@ -10,7 +10,6 @@ use serde_json::Value;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::token::{self, Reader, TokenError};
-use crate::tracking::Report;
 
 /// The hexadecimal digits in the id of a run.
 const RUN_DIGITS: usize = 12;
@@ -66,18 +65,6 @@ impl FromStr for ImportRun {
         }
         i64::from_str_radix(text, 16).map(Self).map_err(|_| ImportRunError)
     }
-}
-
-/// The response to a batch of a run.
-#[derive(Debug, Clone, Deserialize)]
-pub struct ImportReport {
-    /// The verdicts.
-    #[serde(flatten)]
-    pub report: Report,
-    /// Whether the accepted messages have the mark of the run. Those of a public key have none, and
-    /// neither have those that arrive before every node is upgraded.
-    #[serde(default)]
-    pub marked: bool,
 }
 
 /// One step of an undo.

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::WarningBody;
+
 /// The kind of a finding. `docs/guides/send.md` explains each of them.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, ToSchema,
@@ -86,6 +88,9 @@ pub struct DoctorBody {
     /// Whether all of them were examined. Of a large workspace only a random part is, and counts of
     /// identifiers refer to this part.
     pub complete: bool,
+    /// The problems that have no code of a finding.
+    #[serde(default)]
+    pub warnings: Vec<WarningBody>,
 }
 
 /// A problem, and its remedy.

@@ -26,9 +26,16 @@ pub enum ExportLine {
         /// The interaction.
         #[serde(flatten)]
         interaction: Box<InteractionBody>,
+        /// The format of the export, which is 4.
+        format: u32,
     },
     /// An operator fact or a safeguard.
     Fact(Box<FactBody>),
+}
+
+impl ExportLine {
+    /// The format of an export. Each interaction has it, so a part of an export has it too.
+    pub const FORMAT: u32 = 4;
 }
 
 /// A line of an export that is imported again, with the unparsed text of its member.

@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 
 use super::{HitBody, Thousandths, TraitChangeBody, WithheldBody};
 use crate::PageToken;
+use crate::story::TallyBody;
 use crate::tracking::Note;
 
 /// An interaction.
@@ -48,9 +49,6 @@ pub struct InteractionBody {
     pub source: String,
     /// The trust in the message: `public`, `verified` (a public message that proved its login) or
     /// `server`.
-    // Release 25b63bb wrote none.
-    #[serde(default)]
-    #[schema(required = true)]
     pub trust: String,
     /// Whether an order or refund counts because its source is in the list of order sources. Absent
     /// if there was no list.
@@ -135,4 +133,11 @@ pub struct TimelinePage {
     /// The ids of up to 32 profiles that only a page connects with this one. They are left out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub claims: Vec<String>,
+    /// With `tally`, the count and the sums of all pages. Only the first page has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = TallyBody, required = false)]
+    pub tally: Option<TallyBody>,
+    /// With `tally`, the time zone of the workspace, unless it is UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
 }

@@ -1,8 +1,5 @@
 //! Profiles, timelines, explanations, facts, findings and identity rules.
 
-mod assurance;
-mod changes;
-mod claims;
 mod doctor;
 mod evidence;
 mod explanation;
@@ -11,6 +8,7 @@ mod fact;
 mod graph;
 mod health;
 mod interaction;
+mod key_link;
 mod lookup;
 mod preferences;
 mod profile;
@@ -25,9 +23,6 @@ mod summary;
 mod trait_rule;
 mod withheld;
 
-pub use assurance::{Assurance, AssuredPreferences, KeyLink, PreferencesQuery};
-pub use changes::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
-pub use claims::ClaimedProfileBody;
 pub use doctor::{DoctorBody, FindingBody, FindingCode};
 pub use evidence::{EvidenceLine, PartitionBody};
 pub use explanation::{ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody};
@@ -36,10 +31,11 @@ pub use fact::{FactBody, FactRequest, FactStatement, FactsBody, RevocationBody};
 pub use graph::{GraphBody, GraphNodeBody, OmittedBody, Share};
 pub use health::{DiskBody, GroupBody, HealthBody};
 pub use interaction::{AnnotationBody, InteractionBody, TimelinePage};
+pub use key_link::KeyLink;
 pub use lookup::{LookupAnswer, LookupBody, LookupRequest};
 pub use preferences::{
     ConsentPurposesBody, ConsentPurposesQuery, ConsentRequest, PreferenceRequest, PreferencesBody,
-    StatedBody, StatementRequest,
+    PreferencesQuery, StatedBody, StatementRequest,
 };
 pub use profile::{
     ClaimedConsent, ClaimedPreference, ConsentBody, IdentifierBody, IdentifiersBody,
@@ -47,9 +43,7 @@ pub use profile::{
 };
 pub use query::{ProfileQuery, TimelineQuery};
 pub use rebuild::{RebuildBody, RebuildRequest};
-pub use recall::{
-    HitBody, PassageBody, RecallQuery, TraitChangeBody, TraitHistoryBody, TraitHistoryQuery,
-};
+pub use recall::{HitBody, PassageBody, TraitChangeBody, TraitHistoryBody, TraitHistoryQuery};
 pub use rules::{BuildingBody, EpochBody, RulesBody, RulesRequest, RulesTextBody};
 pub use safeguard::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
 pub use score::Thousandths;
@@ -62,11 +56,3 @@ pub use summary::{
 };
 pub use trait_rule::TraitRuleBody;
 pub use withheld::{WithheldBody, WithheldReason};
-
-/// The earlier path of [`crate::changes::ChangeCause`].
-#[deprecated(note = "use `changes::ChangeCause`")]
-pub type ChangeCause = crate::changes::ChangeCause;
-
-/// The earlier path of [`crate::changes::ChangeKind`].
-#[deprecated(note = "use `changes::ChangeKind`")]
-pub type ChangeKind = crate::changes::ChangeKind;

@@ -6,9 +6,26 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::{IntoParams, ToSchema};
 
-use super::{ConsentBody, PreferenceBody, WithheldBody};
-use crate::Position;
+use super::{ConsentBody, KeyLink, PreferenceBody, WithheldBody};
 use crate::tracking::Note;
+use crate::{Position, ReadOptions};
+
+/// The parameters of a read of preferences.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct PreferencesQuery {
+    /// The only topics, separated by commas.
+    pub topic: Option<String>,
+    /// The situation, as scopes separated by commas, narrowest first.
+    pub scope: Option<String>,
+    /// Whether to add the names of the segments.
+    pub segments: bool,
+    /// The computed traits to add, by name. An empty list stands for all.
+    pub computed: Option<Vec<String>>,
+    /// Whether to demand proof, whatever `at.proof` says. `false` leaves the choice to that.
+    pub proof: bool,
+    /// The options of every read.
+    pub at: ReadOptions,
+}
 
 /// The preferences and consents in force.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -42,6 +59,20 @@ pub struct PreferencesBody {
     pub withheld: Vec<WithheldBody>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
+    /// The first instant at which time alone can change the response, RFC 3339. Preferences have
+    /// it, and lookups with segments or computed traits. It is absent if there is no such instant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<String>,
+    /// The link of the key. An unknown customer has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = KeyLink, required = false)]
+    pub link: Option<KeyLink>,
+    /// Whether the key only claims a customer, so that the response has only its own messages.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_messages_only: bool,
+    /// The ids of up to 32 profiles that only a page connects with this one. They are left out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claims: Vec<String>,
 }
 
 /// A preference that a customer has, or seems to have.

@@ -13,8 +13,8 @@ use utoipa::openapi::{Ref, RefOr, Schema};
 use utoipa::{PartialSchema, ToSchema};
 
 use super::{
-    ActiveDaysBody, InteractionBody, MoneyBody, SeenBody, SentimentBody, SurveyBody, Thousandths,
-    TraitRuleBody, WithheldBody,
+    ActiveDaysBody, InteractionBody, KeyLink, MoneyBody, SeenBody, SentimentBody, SurveyBody,
+    Thousandths, TraitRuleBody, WithheldBody,
 };
 use crate::accounts::AccountBody;
 use crate::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
@@ -192,6 +192,31 @@ pub struct ProfileBody {
     pub expires_at: Option<String>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
+    /// The ids of the profiles that only a page connects with the address in the key.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claimed_by: Vec<String>,
+    /// With the story, the time zone of the workspace, unless it is UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    /// The first instant at which time alone can change the response, RFC 3339. Preferences have
+    /// it, and lookups with segments or computed traits. It is absent if there is no such instant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<String>,
+    /// The link of the key. An unknown customer has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = KeyLink, required = false)]
+    pub link: Option<KeyLink>,
+    /// Whether the key only claims a customer, so that the response has only its own messages.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_messages_only: bool,
+    /// The ids of up to 32 profiles that only a page connects with this one. They are left out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claims: Vec<String>,
+}
+
+impl ProfileBody {
+    /// The name of `claimed_by` in JSON, and in `truncated`.
+    pub const CLAIMED_BY: &str = "claimedBy";
 }
 
 /// An identifier.

@@ -6,18 +6,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-use super::{TimelineQuery, WithheldBody};
+use super::WithheldBody;
 use crate::ReadOptions;
 use crate::story::Side;
-
-/// The parameters of a timeline page with the changes of traits, or of a search in the timeline.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RecallQuery {
-    /// Words or a whole question. Without them, the page has the latest interactions.
-    pub q: Option<String>,
-    /// The filters and the page. A search has 10 hits by default, and at most 100.
-    pub timeline: TimelineQuery,
-}
 
 /// The parameters of the history of a trait.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

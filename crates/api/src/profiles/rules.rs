@@ -25,9 +25,8 @@ pub struct RulesRequest {
 pub struct EpochBody {
     /// The number of the epoch. It increases with each change.
     pub epoch: u32,
-    /// The version of the algorithm that applies its rules. Earlier programs do not report it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub algorithm: Option<u32>,
+    /// The version of the algorithm that applies its rules.
+    pub algorithm: u32,
     /// The author of the change.
     pub author: String,
     /// The reason for the change.

@@ -144,24 +144,10 @@ pub struct MatchBody {
     pub hold: Option<MergeHoldBody>,
 }
 
-/// A [`BulkMergeStep`] that accepts no reason.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
-#[serde(default, deny_unknown_fields)]
-pub struct BulkMergeRequest {
-    /// The lowest probability, 0.5 to 1; by default 0.99.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub above: Option<f64>,
-    /// The `next` token of the previous step.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub page: Option<String>,
-}
-
 /// A step of a bulk merge, or of its preview.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
-// A released schema keeps its name, and a released Rust type its fields.
-#[schema(as = BulkMergeRequest)]
-pub struct BulkMergeStep {
+pub struct BulkMergeRequest {
     /// The lowest probability, 0.5 to 1; by default 0.99.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub above: Option<f64>,

@@ -3,23 +3,22 @@
 pub mod duplicates;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 
-use crate::ReadOptions;
 use crate::changes::{ChangeCause, ChangeKind};
 use crate::profiles::RefusalBody;
 
 /// The page of candidates, hubs or merges to return.
 ///
 /// The work for a page is bounded. A page can therefore be short or empty, and have a next one.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
 pub struct ReviewQuery {
     /// The page size, 1 to 100; by default 20.
     pub limit: Option<usize>,
     /// The `next` token of the previous page.
     pub page: Option<String>,
-    /// The options of every read.
-    pub at: ReadOptions,
 }
 
 /// A page of the refused links that no operator has decided on.
@@ -104,7 +103,7 @@ pub struct MergedProfileBody {
     pub key: Option<String>,
 }
 
-/// The effect that a fact would have. Both lists are empty if it would change no profile.
+/// The effect that a fact would have. `before` and `after` are empty if it would change no profile.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct PreviewBody {
     /// The profiles that the fact changes, as they are.
@@ -114,25 +113,9 @@ pub struct PreviewBody {
     /// Whether this is the whole effect. Otherwise a limit was reached, or other identity work is
     /// pending.
     pub complete: bool,
-}
-
-/// The effect that a fact would have on profiles and on their consents.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[non_exhaustive]
-pub struct FactEffectBody {
-    /// The profiles.
-    #[serde(flatten)]
-    pub profiles: PreviewBody,
     /// Each consent that would change.
     #[serde(default)]
     pub consents: Vec<ConsentChangeBody>,
-}
-
-impl FactEffectBody {
-    /// Creates the body.
-    pub fn new(profiles: PreviewBody, consents: Vec<ConsentChangeBody>) -> Self {
-        Self { profiles, consents }
-    }
 }
 
 /// A consent that a fact would change.

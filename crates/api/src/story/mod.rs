@@ -15,7 +15,7 @@ pub use conversation::{ConversationBody, PeakEndBody, Side, WordsBody};
 pub use matter::{MatterBody, MatterKind, MatterState};
 pub use order::{OrderBody, OrderState, OrderStepBody, ParcelBody, ProductBody};
 pub use page::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-pub use tally::{EVERYTHING, Period, Tallied, TallyBody, TallyKindBody};
+pub use tally::{EVERYTHING, Period, TallyBody, TallyKindBody};
 
 /// The name in `fields` that adds the story to a profile.
 pub const STORY_FIELD: &str = "story";

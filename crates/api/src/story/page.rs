@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{ConversationBody, MatterBody, OrderBody};
+use super::{ConversationBody, MatterBody, OrderBody, TallyBody};
 use crate::profiles::WithheldBody;
 use crate::{PageToken, ReadOptions};
 
@@ -15,6 +15,12 @@ pub struct StoryQuery {
     /// Only entries in this state: that of an order; `open`, `overdue` or `closed` for matters;
     /// `open` or `ended` for conversations.
     pub state: Option<String>,
+    /// Only entries that began at this time or later, RFC 3339, or from this day on.
+    pub from: Option<String>,
+    /// Only entries that began before this time, RFC 3339, or until the end of this day.
+    pub to: Option<String>,
+    /// Whether the page has the tally of all entries that pass the filters.
+    pub tally: bool,
     /// The page size, 1 to 200; by default 50.
     pub limit: Option<usize>,
     /// The `next` token of the previous page.
@@ -53,6 +59,13 @@ macro_rules! page {
             /// The ids of up to 32 profiles that are left out, because only a page connects them.
             #[serde(default, skip_serializing_if = "Vec::is_empty")]
             pub claims: Vec<String>,
+            /// With `tally`, the count and the sums of all pages.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            #[schema(value_type = TallyBody, required = false)]
+            pub tally: Option<TallyBody>,
+            /// With `tally`, the time zone of the workspace, unless it is UTC.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub time_zone: Option<String>,
         }
     };
 }

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde::de::{DeserializeOwned, Error};
-use serde::{Deserialize, Deserializer, Serialize};
-use serde_json::value::RawValue;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// The `q` of a search with a tally that matches every interaction, the notable ones first.
@@ -23,46 +21,6 @@ impl Period {
     /// Whether it has neither end.
     pub fn is_unbounded(&self) -> bool {
         self.from.is_none() && self.to.is_none()
-    }
-}
-
-/// A page with the members that `tally=true` adds.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Tallied<P> {
-    /// The page.
-    #[serde(flatten)]
-    pub page: P,
-    /// The tally of all pages. Of a timeline, only the first page has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub tally: Option<TallyBody>,
-    /// The time zone of the workspace, unless it is UTC.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub time_zone: Option<String>,
-}
-
-impl<P> From<P> for Tallied<P> {
-    fn from(page: P) -> Self {
-        Self { page, tally: None, time_zone: None }
-    }
-}
-
-/// The text is read twice, because a flattened member would be buffered as a tree.
-impl<'de, P: DeserializeOwned> Deserialize<'de> for Tallied<P> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        #[derive(Deserialize)]
-        #[serde(rename_all = "camelCase")]
-        struct Added {
-            tally: Option<TallyBody>,
-            time_zone: Option<String>,
-        }
-
-        let json = Box::<RawValue>::deserialize(deserializer)?;
-        let Added { tally, time_zone } =
-            serde_json::from_str(json.get()).map_err(D::Error::custom)?;
-        let page = serde_json::from_str(json.get()).map_err(D::Error::custom)?;
-        Ok(Self { page, tally, time_zone })
     }
 }
 

@@ -16,8 +16,6 @@ pub use context_position::ContextPosition;
 pub use origin::TokenOrigin;
 
 const VERSION: u8 = 2;
-/// The version of release 25b63bb.
-pub(crate) const FIRST_VERSION: u8 = 1;
 const HEADER_BYTES: usize = 2;
 const CHECKSUM_BYTES: usize = 4;
 
@@ -32,7 +30,7 @@ pub enum TokenError {
         "the token is of another kind: positions, page tokens and cursors are not interchangeable"
     )]
     OtherKind,
-    /// The token is from a newer version of Acquaint.
+    /// The token is from another version of Acquaint.
     #[error("unsupported token version {0}")]
     Version(u8),
 }
@@ -43,12 +41,8 @@ pub(crate) struct Seal(Vec<u8>);
 impl Seal {
     /// Starts a token of a kind, with capacity for its payload.
     pub(crate) fn new(kind: u8, payload_bytes: usize) -> Self {
-        Self::of_version(VERSION, kind, payload_bytes)
-    }
-
-    pub(crate) fn of_version(version: u8, kind: u8, payload_bytes: usize) -> Self {
         let mut bytes = Vec::with_capacity(HEADER_BYTES + payload_bytes + CHECKSUM_BYTES);
-        bytes.extend_from_slice(&[version, kind]);
+        bytes.extend_from_slice(&[VERSION, kind]);
         Self(bytes)
     }
 
@@ -92,10 +86,6 @@ pub(crate) fn seal(kind: u8, payload: &[u8]) -> String {
 }
 
 pub(crate) fn open(kind: u8, text: &str) -> Result<Vec<u8>, TokenError> {
-    open_version(VERSION, kind, text)
-}
-
-pub(crate) fn open_version(expected: u8, kind: u8, text: &str) -> Result<Vec<u8>, TokenError> {
     if text.len() > TOKEN_BYTES_MAX {
         return Err(TokenError::Damaged);
     }
@@ -109,7 +99,7 @@ pub(crate) fn open_version(expected: u8, kind: u8, text: &str) -> Result<Vec<u8>
     let Some((&[version, found], payload)) = body.split_first_chunk::<HEADER_BYTES>() else {
         return Err(TokenError::Damaged);
     };
-    if version != expected {
+    if version != VERSION {
         return Err(TokenError::Version(version));
     }
     if found != kind {

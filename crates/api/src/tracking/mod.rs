@@ -11,6 +11,6 @@ pub use message::{Message, MessageKind, parse_message};
 pub use recorded::Recorded;
 pub use source::{
     ConnectorBody, ConnectorEventsBody, LeftOutBody, RemarkBody, SampleBody, SourceBody,
-    SourcesBody, SourcesReport,
+    SourcesBody,
 };
 pub use verdict::{Note, RejectReason, Rejection, Report, Verdict, VerdictKind};

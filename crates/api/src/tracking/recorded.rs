@@ -15,18 +15,23 @@ pub struct Recorded {
     pub identifiers: Vec<String>,
     /// The source.
     pub source: String,
-    /// The trust class. Empty in an export of release 25b63bb.
+    /// The trust class.
     pub trust: String,
     /// The day of receipt, if it counts as evidence.
     pub received_on: Option<String>,
     /// Whether the source was in the list of order sources, if there was one.
     pub order_source: Option<bool>,
+    /// Whether the opt-outs under its first identifier must reach the customers who have no copy of
+    /// them. An export has these copies, so only a line with [`Self::LACKS_COPIES`] asks for it.
+    pub lacks_copies: bool,
 }
 
 impl Recorded {
     /// The member of the context in which such a message has its annotation. Any other message
     /// loses a member of this name.
     pub const ANNOTATION: &str = "\0ann";
+    /// The member of the context by which such a message asks for copies. It is not stored.
+    pub const LACKS_COPIES: &str = "\0copies";
 }
 
 impl Message {
@@ -70,6 +75,7 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
         Some(annotation) => body.context.insert(Recorded::ANNOTATION.to_owned(), annotation),
         None => body.context.remove(Recorded::ANNOTATION),
     };
+    let lacks_copies = body.context.remove(Recorded::LACKS_COPIES).is_some();
     let named = |kinds: &[MessageKind]| body.event.clone().filter(|_| kinds.contains(&kind));
     Ok(Message {
         kind,
@@ -101,6 +107,7 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
             trust: body.trust,
             received_on: body.received_on,
             order_source: body.order_source,
+            lacks_copies,
         })),
     })
 }

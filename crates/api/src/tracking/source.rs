@@ -11,26 +11,10 @@ pub struct SourcesBody {
     pub sources: Vec<SourceBody>,
     /// Whether there are more sources than a response can list.
     pub truncated: bool,
-}
-
-/// The sources, with the reasons for all that their connectors have left out.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct SourcesReport {
-    /// The sources.
-    #[serde(flatten)]
-    pub list: SourcesBody,
-    /// The counts of the responding node since its start, by connector, outcome and reason.
+    /// What connectors have left out on the responding node since its start, by connector, outcome
+    /// and reason.
     #[serde(default)]
     pub left_out: Vec<LeftOutBody>,
-}
-
-impl SourcesReport {
-    /// Creates a report.
-    pub fn new(list: SourcesBody, left_out: Vec<LeftOutBody>) -> Self {
-        Self { list, left_out }
-    }
 }
 
 /// The events, or parts of events, that a connector has not stored for one reason.

@@ -246,4 +246,7 @@ pub struct Report {
     pub verdicts: Vec<Verdict>,
     /// The position that a read must include to see the messages.
     pub position: Position,
+    /// Whether the accepted messages have the mark of their import's run. Those of a public key
+    /// have none. Absent outside a run.
+    pub marked: Option<bool>,
 }

@@ -31,4 +31,4 @@ pub use privacy::redactor::without_contacts;
 pub use privacy::third_parties::{Mention, ThirdParties};
 pub use scope::Scope;
 pub use trail::Trail;
-pub use workspace::{LoginSecret, StoredExperience, Things, Workspace};
+pub use workspace::{LoginSecret, StoredExperience, Workspace};

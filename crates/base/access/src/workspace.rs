@@ -37,17 +37,6 @@ impl LoginSecret {
     }
 }
 
-/// The state of a workspace's messages under the ids of things, such as orders and tickets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Things {
-    /// A node of the cluster would take such an id for a customer.
-    Unsupported,
-    /// It has none, so no read looks for them.
-    Possible,
-    /// It has had one.
-    Stored,
-}
-
 /// The segments and the settings of measures, as they are stored. This crate does not parse them.
 #[derive(Debug)]
 pub struct StoredExperience {
@@ -102,7 +91,7 @@ pub struct Workspace {
     /// The latest undo of an import.
     pub undo: Option<UndoRow>,
     /// Whether it has messages under the ids of things.
-    pub things: Things,
+    pub has_things: bool,
 }
 
 impl Workspace {
@@ -137,7 +126,7 @@ impl Workspace {
             privacy,
             retention: None,
             undo: None,
-            things: Things::Unsupported,
+            has_things: false,
         }
     }
 
@@ -163,16 +152,16 @@ impl Workspace {
         all.filter(|name| keys.insert(purpose_key(name))).collect()
     }
 
-    /// Sets the state of its things, which cached responses depend on.
-    pub fn set_things(&mut self, things: Things) {
+    /// Sets whether it has things, which cached responses depend on.
+    pub fn set_things(&mut self, has_things: bool) {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
-        self.settings_hash = hasher.hash_one((self.settings_hash, things == Things::Stored));
-        self.things = things;
+        self.settings_hash = hasher.hash_one((self.settings_hash, has_things));
+        self.has_things = has_things;
     }
 
     /// Whether it has had a message under the id of a thing.
     pub fn has_things(&self) -> bool {
-        self.things == Things::Stored
+        self.has_things
     }
 
     /// The identifier under which the messages of the thing with this name are stored. None if the

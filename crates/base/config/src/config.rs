@@ -105,9 +105,6 @@ pub struct IngestConfig {
     /// Messages in one log entry.
     #[serde(deserialize_with = "between::<_, usize, 1, 100_000>")]
     pub entry_messages_max: usize,
-    /// It has no effect, and is accepted for existing configurations.
-    #[serde(deserialize_with = "between::<_, u64, 0, 1_000>")]
-    pub cohort_wait_ms_max: u64,
     /// Undelivered rows in the outbox of one group. Further messages fail with 503.
     #[serde(deserialize_with = "between::<_, u64, 1_000, 1_000_000_000>")]
     pub outbox_rows_max: u64,
@@ -184,7 +181,7 @@ pub struct AuditConfig {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LogConfig {
-    /// `error`, `warn`, `info`, `debug`, `trace`, or a filter such as `info,acquaint_node=debug`.
+    /// `error`, `warn`, `info`, `debug`, `trace`, or a filter such as `info,acquaint_ingest=debug`.
     pub level: String,
     /// Text for people or JSON for collectors.
     pub format: LogFormat,
@@ -253,7 +250,6 @@ impl Default for IngestConfig {
             key_new_strands_per_minute_max: 20_000,
             anchor_new_strands_per_minute_max: 300,
             entry_messages_max: 1_000,
-            cohort_wait_ms_max: 50,
             outbox_rows_max: 1_000_000,
             evidence_rows_max: 1_000,
             evidence_age_ms_max: 1_000,
@@ -365,10 +361,7 @@ impl Config {
         self.log.check()?;
         self.backup.check()?;
         self.oauth.check(&self.workspaces)?;
-        // Only release 25b63bb accepted such a file. The next one named tokens by their digest.
-        if self.workspaces.iter().flat_map(|one| &one.write_keys).any(|key| key.name.is_empty()) {
-            self.workspaces.iter_mut().for_each(WorkspaceConfig::name_keys_by_place);
-        }
+        self.workspaces.iter_mut().for_each(WorkspaceConfig::name_keys_by_place);
         access_check::check(&self.workspaces)
     }
 }

@@ -5,7 +5,7 @@
 
 use std::net::SocketAddr;
 
-use acquaint_storage::{KeyDigest, Store};
+use acquaint_storage::KeyDigest;
 
 use crate::config::{Config, is_loopback};
 use crate::{ConfigError, Secret, WorkspaceConfig};
@@ -106,7 +106,7 @@ impl Config {
 
     /// The same check, unless the data directory has a store.
     pub fn check_first_start(&self) -> Result<(), ConfigError> {
-        if Store::exists(&self.data_dir) { Ok(()) } else { self.check_founding() }
+        if self.data_dir.join("db").exists() { Ok(()) } else { self.check_founding() }
     }
 
     /// The first address that other machines can reach, with its key.

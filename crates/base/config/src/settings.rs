@@ -29,7 +29,6 @@ reloadable! {
     http.mcp_hosts,
     http.requests_in_flight_max,
     ingest.anchor_new_strands_per_minute_max,
-    ingest.cohort_wait_ms_max,
     ingest.evidence_age_ms_max,
     ingest.evidence_rows_max,
     ingest.in_flight_bytes_max,

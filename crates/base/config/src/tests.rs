@@ -363,9 +363,8 @@ fn a_name_has_one_trust() {
     let (first, both) = (authors(tokens[1].clone()), authors(tokens.concat()));
     assert_eq!(first[0], both[1]);
     assert_ne!(both[0], both[1]);
-    // Beside a write key without a name, it does.
     let unnamed = "[[workspace.write_key]]\nkey = \"key-without-a-name\"\n";
-    assert_eq!(authors(tokens.concat() + unnamed), ["token-1", "token-2"]);
+    assert_eq!(authors(tokens.concat() + unnamed), both);
 }
 
 #[test]

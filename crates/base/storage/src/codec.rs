@@ -7,9 +7,8 @@
 //! └─────────┴────────┴──────────────────────────────────┘
 //! ```
 //!
-//! - Each type has its own version, starting at 1. A type that changes takes the next version and
-//!   decodes older ones in [`Stored::decode_old`]. Tests hold frozen bytes of every version, which
-//!   are never edited.
+//! - Each type has a version, and a value with another one is an error. A test holds the bytes of
+//!   every type.
 //! - Key id 0 means that the body is not encrypted. Other ids are reserved for values encrypted
 //!   with a key of their anchor.
 //! - A body must have exactly the length of its value.
@@ -33,49 +32,21 @@ const PLAIN: u8 = 0;
 pub trait Stored: Serialize + DeserializeOwned {
     /// The name in errors and in the output of `acquaint inspect`.
     const NAME: &'static str;
-    /// The version to write.
+    /// The version of the encoding.
     const VERSION: u8;
-
-    /// The version of this value. One without the newest part keeps the earlier version, which
-    /// replicas with an earlier program write and read too.
-    fn version(&self) -> u8 {
-        Self::VERSION
-    }
 
     /// Counts a decoded value, for a type whose number is among the statistics.
     fn count_decoded() {}
-
-    /// Decodes a body of an earlier version.
-    fn decode_old(version: u8, _body: &[u8]) -> Result<Self, Error> {
-        Err(broken::<Self>(version, format!("expected version {}", Self::VERSION)))
-    }
 }
 
 /// Encodes a value.
 pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
-    encode_as(value.version(), value)
-}
-
-/// Encodes the body of a value of this version.
-pub(crate) fn encode_as(version: u8, body: &impl Serialize) -> Vec<u8> {
     yield_to_lookups();
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
-    bytes.extend([version, PLAIN]);
-    bincode::serde::encode_into_std_write(body, &mut bytes, bincode::config::standard())
+    bytes.extend([T::VERSION, PLAIN]);
+    bincode::serde::encode_into_std_write(value, &mut bytes, bincode::config::standard())
         .expect("a stored type has only sequences of known length, and memory takes every write");
     bytes
-}
-
-/// Serializes the body of an earlier version, and after it the part that a later one has added.
-pub(crate) fn extended<S: serde::Serializer>(
-    earlier: impl Serialize,
-    added: Option<impl Serialize>,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
-    match added {
-        Some(added) => (earlier, added).serialize(serializer),
-        None => earlier.serialize(serializer),
-    }
 }
 
 /// The size that a part of a stored value has in its body.
@@ -88,32 +59,30 @@ pub(crate) fn body_bytes(part: &impl Serialize) -> usize {
 
 /// Decodes a value from the output of [`encode`].
 pub fn decode<T: Stored>(bytes: &[u8]) -> Result<T, Error> {
-    let [version, key_id, body @ ..] = bytes else {
-        return Err(broken::<T>(0, format!("a value of {} bytes is too short", bytes.len())));
-    };
-    if *key_id != PLAIN {
-        return Err(broken::<T>(*version, format!("the body is encrypted with key {key_id}")));
-    }
+    let body = Body::of::<T>(bytes)?;
     T::count_decoded();
-    if *version == T::VERSION {
-        decode_body(T::NAME, *version, body)
-    } else {
-        T::decode_old(*version, body)
-    }
+    decode_body(T::NAME, T::VERSION, body.rest)
 }
 
 /// The rest of a body that is decoded field by field.
 pub(crate) struct Body<'a> {
     name: &'static str,
-    pub(crate) version: u8,
+    version: u8,
     rest: &'a [u8],
 }
 
 impl<'a> Body<'a> {
-    /// The body of an unencrypted value.
-    pub(crate) fn of<T: Stored>(bytes: &'a [u8]) -> Option<Self> {
-        let [version, PLAIN, rest @ ..] = bytes else { return None };
-        Some(Self { name: T::NAME, version: *version, rest })
+    /// Checks the header of a value of this type, and returns its body.
+    pub(crate) fn of<T: Stored>(bytes: &'a [u8]) -> Result<Self, Error> {
+        let (version, message) = match *bytes {
+            [version, PLAIN, ref rest @ ..] if version == T::VERSION => {
+                return Ok(Self { name: T::NAME, version, rest });
+            }
+            [version, PLAIN, ..] => (version, format!("expected version {}", T::VERSION)),
+            [version, key_id, ..] => (version, format!("the body is encrypted with key {key_id}")),
+            _ => (0, format!("a value of {} bytes is too short", bytes.len())),
+        };
+        Err(Error::Decode { name: T::NAME, version, message })
     }
 }
 
@@ -139,12 +108,12 @@ pub(crate) fn variant(bytes: &[u8]) -> Option<u8> {
     }
 }
 
-/// Decodes a body, for use in [`Stored::decode_old`]. `Old` is the type as it was in `version`.
-pub fn decode_body<Old: DeserializeOwned>(
+/// Decodes a body without its header. The name and the version are for errors.
+pub fn decode_body<T: DeserializeOwned>(
     name: &'static str,
     version: u8,
     body: &[u8],
-) -> Result<Old, Error> {
+) -> Result<T, Error> {
     let config = bincode::config::standard().with_limit::<VALUE_BYTES_MAX>();
     match bincode::serde::decode_from_slice(body, config) {
         Ok((value, length)) if length == body.len() => Ok(value),
@@ -154,21 +123,6 @@ pub fn decode_body<Old: DeserializeOwned>(
         }
         Err(error) => Err(Error::Decode { name, version, message: error.to_string() }),
     }
-}
-
-/// Decodes a body of version 1 for a type of version 2. `First` is the type as it was then.
-pub(crate) fn decode_first<T: Stored, First: DeserializeOwned>(
-    version: u8,
-    body: &[u8],
-) -> Result<First, Error> {
-    match version {
-        1 => decode_body(T::NAME, version, body),
-        _ => Err(broken::<T>(version, "expected version 1 or 2".to_owned())),
-    }
-}
-
-pub(crate) fn broken<T: Stored>(version: u8, message: String) -> Error {
-    Error::Decode { name: T::NAME, version, message }
 }
 
 #[cfg(test)]
@@ -185,20 +139,9 @@ mod tests {
         name: String,
     }
 
-    /// Version 1 had no name.
     impl Stored for Cup {
         const NAME: &'static str = "Cup";
         const VERSION: u8 = 2;
-
-        fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-            match version {
-                1 => Ok(Self {
-                    sugar: decode_body(Self::NAME, version, body)?,
-                    name: "none".to_owned(),
-                }),
-                _ => Err(broken::<Self>(version, "expected version 1 or 2".to_owned())),
-            }
-        }
     }
 
     fn check(bytes: &[u8], wanted: &str) {
@@ -214,10 +157,10 @@ mod tests {
         let cup = Cup { sugar: 3, name: "ada".to_owned() };
         assert_eq!(encode(&cup), [2, 0, 3, 3, b'a', b'd', b'a']);
         check(&encode(&cup), "3 ada");
-        check(&[1, 0, 9], "9 none");
+        check(&[1, 0, 9], "cannot decode Cup version 1: expected version 2");
         check(&[], "cannot decode Cup version 0: a value of 0 bytes is too short");
         check(&[2], "cannot decode Cup version 0: a value of 1 bytes is too short");
-        check(&[3, 0, 1], "cannot decode Cup version 3: expected version 1 or 2");
+        check(&[3, 0, 1], "cannot decode Cup version 3: expected version 2");
         check(&[2, 7, 1], "cannot decode Cup version 2: the body is encrypted with key 7");
         check(&[2, 0, 3, 3, b'a', b'd'], "cannot decode Cup version 2: ");
         check(

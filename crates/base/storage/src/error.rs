@@ -87,19 +87,6 @@ pub enum Error {
         /// The format that this program reads.
         expected: String,
     },
-    /// The conversion of a store needs more disk space. The store is unchanged.
-    #[error(
-        "cannot convert the store in {}: it needs {needed_bytes} bytes of free disk space, \
-         and {free_bytes} are free", path.display()
-    )]
-    NoSpaceToConvert {
-        /// The data directory.
-        path: PathBuf,
-        /// The size of the new rows and the minimum of free space.
-        needed_bytes: u64,
-        /// The free space.
-        free_bytes: u64,
-    },
     /// A stored value cannot be decoded.
     #[error("cannot decode {name} version {version}: {message}")]
     Decode {
@@ -112,25 +99,13 @@ pub enum Error {
     },
     /// Identity rules need an algorithm that this program does not have.
     #[error(
-        "cannot compute identity by version {version} of the algorithm: this program knows versions up to {known}; \
-         start a newer program"
+        "cannot compute identity by version {version} of the algorithm: this program has version {known}"
     )]
     UnknownAlgorithm {
         /// The version of the rules.
         version: u32,
-        /// The newest version of this program.
+        /// The version of this program.
         known: u32,
-    },
-    /// An interaction needs a version of the rollup function that this program does not have.
-    #[error(
-        "cannot compute the rollup of a message by version {version} of its function: this program \
-         knows versions up to {known}; start a newer program"
-    )]
-    UnknownRollup {
-        /// The version of the interaction.
-        version: u16,
-        /// The newest version of this program.
-        known: u16,
     },
     /// A row is missing although other rows refer to it.
     #[error("missing row: {key}")]

@@ -1,4 +1,4 @@
-//! Fuzz targets: the keys and values of a store. The corpus is the frozen bytes of every version.
+//! Fuzz targets: the keys and values of a store. The corpus is the frozen bytes of every type.
 
 use std::fmt::Debug;
 use std::fs;
@@ -8,18 +8,21 @@ use acquaint_fuzz::Target;
 use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
-use crate::command::{AnchorsOutcome, Caused, IdentityOutcome, RegistryCommand, RegistryOutcome};
+use crate::command::{
+    AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, RegistryCommand,
+    RegistryOutcome,
+};
 use crate::compact::{Compactor, Expander};
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
 use crate::layout::Pack;
 use crate::row::{
-    AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow,
-    DeadLetterRow, DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow,
-    FeedPosition, FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow,
-    NodeRow, NotableRow, OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow,
-    QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow,
-    StandingsRow, StoredBytesRow, StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow,
-    VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
+    AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, DeadLetterRow,
+    DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition,
+    FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
+    OutboxRow, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow,
+    RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow,
+    StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow, WebhookRow,
+    WorkspaceNameRow, WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -42,9 +45,6 @@ macro_rules! types {
     };
 }
 
-type AnchorsCommand = Caused<crate::command::AnchorsCommand>;
-type IdentityCommand = Caused<crate::command::IdentityCommand>;
-
 /// A type by name, and whether bytes are one of its values.
 type NamedType = (&'static str, fn(&[u8]) -> bool);
 
@@ -56,7 +56,6 @@ const TYPES: &[NamedType] = types![
     AuditExtentRow,
     AuditRow,
     AuditedCustomerRow,
-    ChangeRow,
     DeadLetterRow,
     DeliveryRow,
     AttemptsRow,
@@ -77,8 +76,6 @@ const TYPES: &[NamedType] = types![
     NotableRow,
     OutboxRow,
     PositionRow,
-    ProfileChangeRow,
-    ProfileFeedRow,
     QuotasRow,
     RegistryCommand,
     RegistryOutcome,
@@ -104,33 +101,22 @@ const TYPES: &[NamedType] = types![
     TransitionsRow,
 ];
 
-/// The frozen bytes of the files whose names have this part, each with the name of its file.
-fn frozen(part: &str) -> Vec<(String, Vec<u8>)> {
+/// The lines of a frozen file: a name, and bytes.
+fn frozen(file: &str) -> Vec<(String, Vec<u8>)> {
     // Read at run time, because several work trees can share a target directory.
     let crate_dir =
         std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets the directory of the crate");
-    let folder = fs::read_dir(Path::new(&crate_dir).join("tests/frozen"));
-    let files = folder.expect("the frozen files are there").map(|file| file.expect("readable"));
-    let mut frozen = Vec::new();
-    for file in files {
-        let name = file.file_name().to_string_lossy().into_owned();
-        let text = fs::read_to_string(file.path()).expect("a frozen file is text");
-        for (_, bytes) in text.lines().filter_map(|line| line.split_once(' ')) {
-            let bytes = HEXLOWER.decode(bytes.as_bytes()).expect("frozen bytes are hexadecimal");
-            frozen.extend(name.contains(part).then(|| (name.clone(), bytes)));
-        }
-    }
-    // The order of a folder differs between machines.
-    frozen.sort();
-    frozen
+    let text = fs::read_to_string(Path::new(&crate_dir).join("tests/frozen").join(file));
+    let text = text.expect("a frozen file is text");
+    let lines = text.lines().filter_map(|line| line.split_once(' '));
+    let decode = |bytes: &str| HEXLOWER.decode(bytes.as_bytes()).expect("it is hexadecimal");
+    lines.map(|(name, bytes)| (name.to_owned(), decode(bytes))).collect()
 }
 
 /// The frozen values, each with the index of its type.
 fn values() -> Vec<(u8, Vec<u8>)> {
-    let values = frozen(".v").into_iter().map(|(file, bytes)| {
-        let name = file.split('.').next().unwrap_or_default();
-        // The file of its first version has the earlier name.
-        let name = if name == "Aliases" { ReadingRow::NAME } else { name };
+    let values = frozen("values.txt").into_iter().map(|(sample, bytes)| {
+        let name = sample.split('.').next().unwrap_or_default();
         let index = (0..).zip(TYPES).find(|(_, (known, _))| *known == name);
         (index.unwrap_or_else(|| panic!("{name} is not in the table of types")).0, bytes)
     });
@@ -148,7 +134,7 @@ fn stored_values() {
 
 #[test]
 fn packs() {
-    let corpus = frozen("records-").into_iter().map(|(_, record)| record);
+    let corpus = frozen("records.txt").into_iter().map(|(_, record)| record);
     // The keys of the frozen records are no longer than this one.
     let decode = |record: &[u8]| Pack::decode(&[7; 32], record);
     Target::new("packs", corpus.filter(|record| decode(record).is_ok()), 10_000).test(|input| {
@@ -162,8 +148,8 @@ fn packs() {
 
 #[test]
 fn compact_forms() {
-    let (mut corpus, key) = (frozen("records-3"), [7; 80]);
-    corpus.extend(frozen(".v"));
+    let (mut corpus, key) = (frozen("records.txt"), [7; 80]);
+    corpus.extend(frozen("values.txt"));
     Target::new("compact forms", corpus.into_iter().map(|(_, bytes)| bytes), 10_000).test(
         |input| {
             let record = Compactor::default().record(&key, input).to_vec();

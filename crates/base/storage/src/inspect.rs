@@ -12,20 +12,20 @@ use rocksdb::ReadOptions;
 use crate::{
     Error, GroupId, Key, KeyRange, Order, SlotMap, Store,
     codec::{self, Stored},
-    command::{AnchorsCommand, Caused, IdentityCommand, RegistryCommand},
+    command::{AnchorsCommand, IdentityCommand, RegistryCommand},
     keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, hex, parse_log_key},
     row::{
-        AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow,
-        DeadLetterRow, DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow,
-        FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
-        OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow,
-        ReadingRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow,
-        StandingsRow, StoredBytesRow, StrandInteractionRow, StrandRow, SubscriptionRow,
-        TransitionsRow, VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
+        AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, DeadLetterRow,
+        DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FenceRow,
+        IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OutboxRow,
+        PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow, RollupRow,
+        SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow,
+        StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow, WebhookRow,
+        WorkspaceNameRow, WorkspaceRow,
     },
     snapshot::InstallRow,
     store::{
-        engine::{LOG, META, family, for_each},
+        engine::{LOG, META, STATE, family, for_each},
         format_marker::FormatMarker,
     },
 };
@@ -62,7 +62,7 @@ impl Store {
     /// The number of records in which RocksDB holds the rows. This reads all of them.
     pub fn count_records(&self) -> Result<u64, Error> {
         let mut count = 0;
-        for name in self.families().filter(|name| ![LOG, META].contains(name)) {
+        for name in STATE {
             let mut options = ReadOptions::default();
             options.set_total_order_seek(true);
             let records = self.db().raw_iterator_cf_opt(family(self.db(), name)?, options);
@@ -139,8 +139,8 @@ fn describe_entry(group: GroupId, value: &[u8]) -> String {
         Ok(EntryRow { position, payload: PayloadRow::Command(command) }) => {
             let command = match group {
                 GroupId::Registry => show::<RegistryCommand>(&command),
-                GroupId::Identity(_) => show::<Caused<IdentityCommand>>(&command),
-                GroupId::Anchors(_) => show::<Caused<AnchorsCommand>>(&command),
+                GroupId::Identity(_) => show::<IdentityCommand>(&command),
+                GroupId::Anchors(_) => show::<AnchorsCommand>(&command),
             };
             format!("{position:?} {command}")
         }
@@ -155,12 +155,9 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
         Key::Rollup { .. } | Key::RollupOverflow { .. } => show::<RollupRow>(value),
         Key::Strand { .. } => show::<StrandRow>(value),
         Key::StrandInteraction { .. } => show::<StrandInteractionRow>(value),
-        Key::Change { .. } => show::<ChangeRow>(value),
         Key::Outbox { .. } => show::<OutboxRow>(value),
         Key::Watermark { .. } => show::<WatermarkRow>(value),
         Key::Identity { .. } => show::<IdentityRow>(value),
-        Key::ProfileChange { .. } => show::<ProfileChangeRow>(value),
-        Key::ProfileFeed { .. } | Key::ProfileChanges { .. } => show::<ProfileFeedRow>(value),
         Key::Workspace { .. } => show::<WorkspaceRow>(value),
         Key::WorkspaceName { .. } => show::<WorkspaceNameRow>(value),
         Key::AccessKey { .. } => show::<AccessKeyRow>(value),

@@ -8,7 +8,7 @@
 //! node, feed  View ◄── a consistent view of the rows
 //! ```
 //!
-//! - **Atomic commands.** The rows, the change row, the outbox rows, the dedup mark and the applied
+//! - **Atomic commands.** The rows, the feed rows, the outbox rows, the dedup mark and the applied
 //!   position of a command are written in one batch.
 //! - **Recovery keeps a prefix.** Logs and state share a write-ahead log. An unsynced write of
 //!   state comes after the synced log entries that caused it, so it can be applied again after a
@@ -17,7 +17,7 @@
 //! - **Fail-stop.** After a failed write the store accepts no more writes.
 //! - **Damage is remembered.** The first wrong checksum marks the store for good.
 //! - **Frozen formats.** Keys are one enum ([`Key`]); values carry a version and a key id
-//!   ([`codec`]). Tests hold the bytes of every version, and [`describe`] prints any key and value
+//!   ([`codec`]). A test holds the bytes of every type, and [`describe`] prints any key and value
 //!   in readable form.
 //! - **No identifiers in keys.** Keys contain hashes only.
 //!
@@ -25,7 +25,6 @@
 
 pub mod codec;
 pub mod command;
-pub mod legacy;
 pub mod private;
 pub mod row;
 
@@ -53,16 +52,15 @@ pub use group::GroupId;
 pub use inspect::{Family, describe};
 pub use keys::treatment::Treatment;
 pub use keys::{
-    AuditClass, InteractionId, Key, KeyDigest, KeyRange, LogMeta, MessageHash, NameHash,
-    RETIRED_KINDS, StateMeta,
+    AuditClass, InteractionId, Key, KeyDigest, KeyRange, LogMeta, MessageHash, NameHash, StateMeta,
 };
 pub use layout::expanded_record;
 pub use log::LogBatch;
-pub use rollup::{Division, RollupId, RollupUpdate};
+pub use rollup::{RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
-pub use snapshot::stream::{IncomingStream, OutgoingStream, SNAPSHOT_FORMAT, StreamPage};
-pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
+pub use snapshot::stream::{IncomingStream, OutgoingStream, StreamPage};
+pub use snapshot::{Manifest, SnapshotFile, SnapshotFiles};
 pub use store::derived::{DerivedStore, DerivedView};
 pub use store::held_view::HeldView;
 pub use store::remote::{RangeRead, RemoteRows, RemoteView, RowAnswer, RowQuestion};

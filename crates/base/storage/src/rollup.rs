@@ -16,10 +16,10 @@
 
 use std::{cmp::Reverse, mem};
 
-use acquaint_profile::rollup::{Ledger, PartReader, Parts};
+use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, WorkspaceId};
 
-use crate::row::{Causes, RollupRow};
+use crate::row::RollupRow;
 use crate::{Batch, Error, Key, Read, Slot, View, codec};
 
 /// The encoded size of traits, preferences, groups and ledger up to which a rollup has one row.
@@ -29,26 +29,6 @@ const UNDIVIDED_BYTES_MAX: usize = 4 << 10;
 const NEWEST_TRAITS_BYTES_MAX: usize = 2 << 10;
 /// The encoded size of a ledger that stays in the main row: about six orders.
 const LEDGER_BYTES_MAX: usize = 256;
-
-/// A rule for the rows of a rollup. Readers take the rows of each.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Division {
-    /// That of command versions 1 to 10, in which the ledger has no limit of its own.
-    First,
-    /// That of later ones.
-    Second,
-}
-
-impl Division {
-    /// The rule for a command with these causes. Only a program with the second one reads causes.
-    pub fn of(causes: Causes) -> Self {
-        if causes == Causes::UNNAMED { Self::First } else { Self::Second }
-    }
-
-    fn is_long(self, ledger: &Ledger) -> bool {
-        self == Self::Second && !ledger.is_empty() && codec::body_bytes(ledger) > LEDGER_BYTES_MAX
-    }
-}
 
 /// The id of a stored rollup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -135,15 +115,10 @@ impl RollupUpdate {
     }
 
     /// Replaces a rollup, if it is stored.
-    pub fn replace(
-        id: RollupId,
-        row: RollupRow,
-        division: Division,
-        batch: &mut Batch<'_>,
-    ) -> Result<(), Error> {
+    pub fn replace(id: RollupId, row: RollupRow, batch: &mut Batch<'_>) -> Result<(), Error> {
         if batch.contains(&id.key())? {
             let overflow = batch.get_bytes(&id.overflow_key(), |bytes| Ok(bytes.to_vec()))?;
-            Self { id, row, overflow }.write(division, batch);
+            Self { id, row, overflow }.write(batch);
         }
         Ok(())
     }
@@ -151,29 +126,20 @@ impl RollupUpdate {
     /// Adds the rollup of an interaction. Returns whether the earlier sum
     /// [overrules](Rollup::overrules) it. An absent overflow row is [`Error::MissingRow`].
     pub fn add(&mut self, added: &RollupRow, batch: &Batch<'_>) -> Result<bool, Error> {
-        self.add_by(added, Rollup::merge, batch)
-    }
-
-    /// The same with another rule of merging.
-    pub fn add_by(
-        &mut self,
-        added: &RollupRow,
-        merge: fn(&mut Rollup, &Rollup),
-        batch: &Batch<'_>,
-    ) -> Result<bool, Error> {
         if self.row.has_overflow && can_change_overflow(&added.rollup) {
             let reader = PartReader::new(Parts::ALL);
             self.overflow = self.id.join(batch, &mut self.row, &reader, <[u8]>::to_vec)?;
         }
         let is_overruled = self.row.rollup.overrules(&added.rollup);
-        merge(&mut self.row.rollup, &added.rollup);
+        self.row.rollup.merge(&added.rollup);
         self.row.has_texts |= added.has_texts;
         Ok(is_overruled)
     }
 
     /// Writes the main row, and the overflow row if it has changed.
-    pub fn write(mut self, division: Division, batch: &mut Batch<'_>) {
-        let has_long_ledger = division.is_long(&self.row.rollup.story.ledger);
+    pub fn write(mut self, batch: &mut Batch<'_>) {
+        let ledger = &self.row.rollup.story.ledger;
+        let has_long_ledger = !ledger.is_empty() && codec::body_bytes(ledger) > LEDGER_BYTES_MAX;
         if !self.row.has_overflow && self.overflow.is_none() && !has_long_ledger {
             let whole = codec::encode(&self.row);
             // Most rows are so small that their parts need not be measured.

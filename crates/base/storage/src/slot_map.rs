@@ -20,13 +20,11 @@ pub struct SlotMap {
     pub identity_groups: u16,
 }
 
-/// A map on disk. It is a part of several stored types, so it cannot get a further field.
+/// A map on disk, in which both numbers of groups share one integer.
 #[derive(Serialize, Deserialize)]
 struct Encoded {
     version: u64,
     /// The anchors groups in the lower half, and the identity groups after the first in the upper.
-    /// Integers have a variable length, so a program that expects 16 bits reads a map with one
-    /// identity group, and refuses any other.
     groups: u32,
 }
 
@@ -119,13 +117,10 @@ mod tests {
     use crate::codec;
 
     #[test]
-    fn an_earlier_program_reads_a_map_only_if_it_has_one_identity_group() {
-        let earlier = |bytes: &[u8]| codec::decode_body::<(u64, u16)>("", 1, &bytes[2..]).ok();
-        assert_eq!(earlier(&codec::encode(&SlotMap::new(256))), Some((1, 256)));
+    fn both_numbers_of_groups_are_stored() {
         let (map, frozen) = (SlotMap::new(4).with_identity_groups(3), [1, 0, 1, 252, 4, 0, 2, 0]);
         assert_eq!(codec::encode(&map), frozen);
         assert_eq!(codec::decode::<SlotMap>(&frozen).ok(), Some(map));
-        assert_eq!(earlier(&frozen), None);
     }
 
     #[test]

@@ -9,10 +9,10 @@ use acquaint_storage::{Store, StoreOptions, wait_until_closed};
 const ALONE: &str = "ACQUAINT_TEST_ALONE";
 
 #[test]
-fn the_wait_ends_with_the_last_store_or_checkpoint() {
+fn the_wait_ends_with_the_last_store() {
     if env::var_os(ALONE).is_none() {
         let mut child = Command::new(env::current_exe().unwrap());
-        child.args(["--exact", "closing::the_wait_ends_with_the_last_store_or_checkpoint"]);
+        child.args(["--exact", "closing::the_wait_ends_with_the_last_store"]);
         let output = child.env(ALONE, "1").output().unwrap();
         let has_run = String::from_utf8_lossy(&output.stdout).contains(" 1 passed");
         assert!(output.status.success() && has_run, "{output:?}");
@@ -23,11 +23,6 @@ fn the_wait_ends_with_the_last_store_or_checkpoint() {
     let options = StoreOptions::new(dir.path());
     assert!(Store::open(&StoreOptions::new(dir.path()).read_only()).is_err());
     assert!(is_closed(), "a store that cannot be opened does not count");
-
-    let checkpoint = Store::open(&options).unwrap().checkpoint().unwrap();
-    assert!(!is_closed(), "a checkpoint counts without its store");
-    drop(checkpoint);
-    assert!(is_closed());
 
     for _ in 0..5 {
         // This fails while the store of the last round holds the lock of the directory.

@@ -26,7 +26,7 @@ fn noise(index: u64) -> u64 {
 }
 
 fn keys() -> Vec<Key> {
-    (0..ROWS).map(|index| Key::Change { group: GROUP, index, seq: 0 }).collect()
+    (0..ROWS).map(|index| Key::Outbox { group: GROUP, index, seq: 0 }).collect()
 }
 
 fn write_rows(store: &Store) {
@@ -90,17 +90,13 @@ fn stream(store: &Store) -> Result<(), Error> {
 
 #[test]
 fn every_kind_of_read_that_meets_a_flipped_bit_marks_the_store() {
-    let of_rows: [(&str, Operation); 7] = [
+    let of_rows: [(&str, Operation); 6] = [
         ("get", |store| keys().iter().try_for_each(|key| store.view().contains(key).map(drop))),
         ("many", |store| store.view().multi_contains(&keys()).map(drop)),
         ("batch", |store| store.batch(GROUP).multi_get::<FeedPosition>(&keys()).map(drop)),
         ("range", |store| store.inspect(Family::Data, &[], |_, _| ControlFlow::Continue(()))),
         ("digest", |store| store.view().digest(GROUP, &SlotMap::new(1)).map(drop)),
         ("stream", stream),
-        ("checkpoint", |store| {
-            let to = store.path().join("exported");
-            store.checkpoint()?.export(GROUP, &SlotMap::new(1), &to).map(drop)
-        }),
     ];
     let of_log: Operation = |store| store.read_log(GROUP, 0..ROWS, usize::MAX).map(drop);
     let reads = of_rows.into_iter().map(|(name, read)| (name, write_rows as fn(&Store), read));
@@ -198,7 +194,7 @@ fn a_store_that_is_never_verified_compacts_after_many_starts() {
     let unmerged = (0..55).map(|index| {
         let store = Store::open(&options).unwrap();
         let mut batch = store.batch(GROUP);
-        batch.put(&Key::Change { group: GROUP, index: 0, seq: 0 }, &FeedPosition { index, seq: 0 });
+        batch.put(&Key::Outbox { group: GROUP, index: 0, seq: 0 }, &FeedPosition { index, seq: 0 });
         batch.commit().unwrap();
         let tables = |family| store.property(family, "rocksdb.num-files-at-level0").unwrap();
         ["packs", "history", "rows"].map(tables).into_iter().flatten().sum::<u64>()

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::{
+    collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
     sync::{
@@ -14,7 +15,8 @@ use std::{
 };
 
 use acquaint_storage::{
-    DiskSpaceProbe, Error, GroupId, Key, LogBatch, LogMeta, Read, StateMeta, Store, StoreOptions,
+    DiskSpaceProbe, Error, FORMAT, GroupId, Key, LogBatch, LogMeta, Read, StateMeta, Store,
+    StoreOptions,
     row::{FeedPosition, WatermarkRow},
 };
 
@@ -332,6 +334,34 @@ fn another_database_is_not_touched() {
     assert!(matches!(error, Error::WrongFormat { .. }), "{error}");
     let families = rocksdb::DB::list_cf(&options, dir.path().join("db")).unwrap();
     assert_eq!(families, ["default", "theirs"]);
+}
+
+#[test]
+fn a_store_of_another_format_is_refused_and_no_file_changes() {
+    let files = |dir: &Path| {
+        let paths = fs::read_dir(dir.join("db")).unwrap().map(|file| file.unwrap().path());
+        BTreeMap::from_iter(paths.map(|path| (path.clone(), fs::read(path).unwrap())))
+    };
+    let ours = ["log", "meta", "packs", "history", "rows"];
+    for (format, families) in [(FORMAT - 1, &["meta", "other"][..]), (FORMAT + 1, &ours[..])] {
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = rocksdb::Options::default();
+        options.create_if_missing(true);
+        options.create_missing_column_families(true);
+        let db = rocksdb::DB::open_cf(&options, dir.path().join("db"), families).unwrap();
+        // It stays in the write-ahead log, which an opening for writing would turn into a table.
+        let marker = [&b"\x01\0\x08acquaint"[..], &[format as u8]].concat();
+        db.put_cf(db.cf_handle("meta").unwrap(), b"\xFF\xFFs", marker).unwrap();
+        drop(db);
+        let before = files(dir.path());
+
+        let expected = format!("found acquaint format {format}, expected acquaint format {FORMAT}");
+        for options in [StoreOptions::new(dir.path()), StoreOptions::new(dir.path()).read_only()] {
+            let error = Store::open(&options).err().unwrap();
+            assert!(error.to_string().ends_with(&expected), "{error}");
+        }
+        assert!(files(dir.path()) == before && fs::read_dir(dir.path()).unwrap().count() == 1);
+    }
 }
 
 /// The longest wait for the thread that probes the disk.

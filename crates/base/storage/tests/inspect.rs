@@ -113,7 +113,7 @@ fn every_key_and_value_is_readable_and_no_secret_shows() {
     assert_eq!(meta[0], format!("identity-0 applied: {place}"));
     let vote = "cannot decode VoteRow version 238: the body is encrypted with key 238";
     assert_eq!(meta[1], format!("identity-0 vote: {vote}: 100 bytes {}…", "ee".repeat(64)));
-    assert_eq!(meta[2], "store: FormatMarker { product: \"acquaint\", format: 3 }");
+    assert_eq!(meta[2], "store: FormatMarker { product: \"acquaint\", format: 4 }");
 }
 
 #[test]

@@ -74,21 +74,15 @@ fn key() -> impl Strategy<Value = Key> {
         },
     );
     let grouped =
-        (0..7u8, 0..3u16, number(), 0..3u32, id(), id()).prop_map(|(kind, k, index, seq, a, b)| {
+        (0..5u8, 0..3u16, number(), 0..3u32, id(), id()).prop_map(|(kind, k, index, seq, a, b)| {
             match kind {
-                0 => Key::Change { group: GroupId::Anchors(k), index, seq },
+                0 => Key::Fence { group: GroupId::Anchors(k) },
                 1 => Key::Outbox { group: GroupId::Anchors(k), index, seq },
-                2 => Key::ProfileChange {
-                    group: GroupId::Identity(k),
-                    workspace: WorkspaceId(seq),
-                    number: index,
-                },
-                3 => Key::Watermark {
+                2 => Key::Watermark {
                     identity: GroupId::Identity(k),
                     from: GroupId::Anchors(seq as u16),
                 },
-                5 => Key::ProfileFeed { group: GroupId::Identity(k) },
-                4 => Key::Workspace { id: WorkspaceId(seq) },
+                3 => Key::Workspace { id: WorkspaceId(seq) },
                 _ => {
                     let row = graph_row(index, seq as u8, a, b);
                     let epoch = 1 + seq / 2;

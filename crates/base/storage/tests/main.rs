@@ -3,20 +3,10 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod closing;
+mod commands;
 mod damage;
 mod failures;
 mod frozen;
-mod frozen_annotations;
-mod frozen_annotator;
-mod frozen_causes;
-mod frozen_decisions;
-mod frozen_editions;
-mod frozen_layout;
-mod frozen_lifecycle;
-mod frozen_opt_outs;
-mod frozen_safeguards;
-mod frozen_segments;
-mod frozen_trait_rules;
 mod graph;
 mod inspect;
 mod interactions;

@@ -129,7 +129,7 @@ fn an_unsynced_record_with_any_missing_sectors_is_dropped() {
     }
 }
 
-/// A checkpoint makes RocksDB flush by itself, as a full write buffer does.
+/// A copy makes RocksDB flush by itself, as a full write buffer does.
 #[test]
 fn the_marker_of_a_running_store_follows_the_flushes_of_rocksdb() {
     let dir = tempfile::tempdir().unwrap();
@@ -138,7 +138,7 @@ fn the_marker_of_a_running_store_follows_the_flushes_of_rocksdb() {
     store.flush().unwrap();
     let before = fs::read(&marker).unwrap();
     put(&store, 0);
-    drop(store.checkpoint().unwrap());
+    store.copy_to(tempfile::tempdir().unwrap().path()).unwrap();
     let begun = Instant::now();
     while fs::read(&marker).unwrap() == before {
         assert!(begun.elapsed() < Duration::from_secs(20), "the marker stays behind");

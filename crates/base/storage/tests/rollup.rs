@@ -5,7 +5,7 @@ use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::rollup::{PartReader, Parts, TraitRule, TraitRules};
 use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
 use acquaint_storage::{
-    Division, Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
+    Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
     StoreOptions, row::RollupRow,
 };
 use proptest::prelude::*;
@@ -41,7 +41,7 @@ impl Stored {
             assert_eq!(update.add(&added, &batch).unwrap(), self.sum.overrules(&added.rollup));
             self.sum.merge(&added.rollup);
         }
-        update.write(Division::Second, &mut batch);
+        update.write(&mut batch);
         let changed = batch.len();
         batch.commit().unwrap();
         let bytes = self.rows().iter().map(|(_, value)| value.len()).sum();
@@ -107,7 +107,7 @@ fn a_reader_of_some_parts_gets_those_of_the_whole() {
         let mut batch = stored.store.batch(GROUP);
         let mut update = RollupUpdate::begin(ID, &batch).unwrap();
         update.add(&RollupRow::new(rollup, true), &batch).unwrap();
-        update.write(Division::Second, &mut batch);
+        update.write(&mut batch);
         batch.commit().unwrap();
         stored.sum = stored.read().unwrap().0.rollup;
         for bits in 0..32 {
@@ -135,7 +135,10 @@ fn a_reader_of_some_parts_gets_those_of_the_whole() {
             batch_of(rollup);
         }
     }
-    assert!(stored.sum.has_precedences() && stored.rows().len() == 2);
+    assert!(
+        stored.sum.traits.entries.values().any(|entry| entry.precedence != Default::default())
+            && stored.rows().len() == 2
+    );
 }
 
 /// Few names, so that small values replace large ones. Rarely, values or names exceed a limit.
@@ -198,9 +201,9 @@ fn a_rollup_that_shrinks_loses_its_overflow_row() {
 }
 
 #[test]
-fn a_ledger_of_many_orders_has_its_own_row_in_the_second_division() {
+fn a_ledger_of_many_orders_has_its_own_row() {
     let (stored, aliases) = (Stored::new(), Aliases::default());
-    let add = |numbers: std::ops::Range<usize>, division| {
+    let add = |numbers: std::ops::Range<usize>| {
         let mut batch = stored.store.batch(GROUP);
         let mut update = RollupUpdate::begin(ID, &batch).unwrap();
         for number in numbers {
@@ -210,25 +213,14 @@ fn a_ledger_of_many_orders_has_its_own_row_in_the_second_division() {
             let rollup = Rollup::of(&order).with_story(&Reading::of(&order, &aliases));
             update.add(&RollupRow::new(rollup, false), &batch).unwrap();
         }
-        update.write(division, &mut batch);
+        update.write(&mut batch);
         batch.commit().unwrap();
         (stored.rows().len(), stored.read().unwrap().0)
     };
-    assert_eq!(add(0..4, Division::Second).0, 1);
-    let (rows, whole) = add(4..30, Division::First);
-    assert_eq!((rows, add(0..0, Division::Second)), (1, (2, whole)));
+    assert_eq!(add(0..4).0, 1);
+    let (rows, whole) = add(4..30);
+    assert_eq!((rows, whole.rollup.seen.count), (2, 30));
     assert!(stored.rows()[0].1.len() < 256);
-}
-
-/// Earlier versions stored every rollup in one row.
-#[test]
-fn the_next_message_divides_a_large_row() {
-    let mut stored = Stored::new();
-    stored.sum = Rollup::of(&message(Kind::Identify, 0, &traits(0..4, 2_000)));
-    let mut batch = stored.store.batch(GROUP);
-    batch.put(&ID.key(), &RollupRow::new(stored.sum.clone(), false));
-    batch.commit().unwrap();
-    assert_eq!(stored.apply(&[samples::tracked()]), 2);
 }
 
 /// Replicas that divide differently have different states.
@@ -258,4 +250,17 @@ fn a_lost_overflow_row_is_an_error_where_it_is_needed() {
     let mut add = |one| update.add(&RollupRow::new(Rollup::of(&one), false), &batch);
     assert!(add(samples::tracked()).is_ok());
     assert!(matches!(add(samples::identified()), Err(Error::MissingRow { .. })));
+}
+
+#[test]
+fn a_read_of_some_parts_has_the_decisions_and_the_precedences() {
+    for (name, rollup) in samples::anchors::rollups() {
+        let bytes = acquaint_storage::codec::encode(&RollupRow::new(rollup.clone(), true));
+        for traits in [false, true] {
+            let reader = PartReader::new(Parts { traits, ..Parts::default() });
+            let read = RollupRow::decode_parts(&bytes, &reader).unwrap();
+            assert!(read.has_texts && read.rollup.decisions == rollup.decisions, "{name}");
+            assert!(!traits || read.rollup.traits == rollup.traits, "{name}");
+        }
+    }
 }

@@ -1,4 +1,4 @@
-//! Snapshots: the rows of one group are exported from one store and installed in another.
+//! Snapshots: the rows of one group are streamed from one store and installed in another.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::fs;
@@ -30,7 +30,7 @@ fn keys(map: &SlotMap, group: GroupId, index: u64) -> [Key; 2] {
         anchors.into_iter().find(|anchor| map.group_of(Slot::of(anchor)) == group).unwrap();
     let rollup =
         Key::Rollup { slot: Slot::of(&anchor), workspace: WorkspaceId(1), anchor, day: None };
-    [rollup, Key::Change { group, index, seq: 0 }]
+    [rollup, Key::Outbox { group, index, seq: 0 }]
 }
 
 fn apply(store: &Store, map: &SlotMap, group: GroupId, index: u64) {
@@ -55,7 +55,7 @@ fn rows(store: &Store) -> Vec<(Vec<u8>, Vec<u8>)> {
 fn rows_of(store: &Store, map: &SlotMap, group: GroupId) -> Vec<(Vec<u8>, Vec<u8>)> {
     let owned = |key: &[u8]| match Key::decode(key).unwrap() {
         Key::Rollup { slot, .. } => map.group_of(slot) == group,
-        Key::Change { group: owner, .. } => owner == group,
+        Key::Outbox { group: owner, .. } => owner == group,
         other => panic!("{other}"),
     };
     rows(store).into_iter().filter(|(key, _)| owned(key)).collect()
@@ -77,11 +77,10 @@ fn a_snapshot_of_one_store_makes_the_same_rows_in_another() {
     let before = neighbours(&b);
     let view = b.view();
 
-    let snapshot =
-        a.checkpoint().unwrap().export(GROUP, &map, &a.snapshot_dir(GROUP, "200")).unwrap();
+    let snapshot = b.receive_from(&a, GROUP, &map).unwrap();
     assert_eq!(snapshot.manifest().rows(), 400);
     assert_eq!(snapshot.manifest().applied.as_deref(), Some(&200u64.to_be_bytes()[..]));
-    assert_eq!(a.snapshots(GROUP).unwrap(), [SnapshotFiles::open(snapshot.dir()).unwrap()]);
+    assert_eq!(SnapshotFiles::open(snapshot.dir()).unwrap(), snapshot);
     b.install(&snapshot).unwrap();
 
     let check = |b: &Store| {
@@ -98,7 +97,7 @@ fn a_snapshot_of_one_store_makes_the_same_rows_in_another() {
     check(&b);
     // A view from before the install still shows the old rows.
     assert_eq!(
-        view.scan::<FeedPosition>(&KeyRange::changes(GROUP), Order::Ascending, 1000).unwrap().len(),
+        view.scan::<FeedPosition>(&KeyRange::outbox(GROUP), Order::Ascending, 1000).unwrap().len(),
         21
     );
     drop(view);
@@ -112,28 +111,9 @@ fn an_empty_group_has_a_snapshot_too() {
     let (dir_a, dir_b) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (a, b) = (open(&dir_a), open(&dir_b));
     apply(&b, &map, GROUP, 1);
-    let snapshot =
-        a.checkpoint().unwrap().export(GROUP, &map, &dir_a.path().join("elsewhere")).unwrap();
-    b.install(&snapshot).unwrap();
+    b.copy_group(&a, GROUP, &map).unwrap();
     assert_eq!(rows(&b), []);
     assert_eq!(b.state_meta(GROUP, StateMeta::Applied).unwrap(), None);
-}
-
-#[test]
-fn the_same_state_is_not_exported_twice_and_another_replaces_it() {
-    let map = SlotMap::new(3);
-    let dir = tempfile::tempdir().unwrap();
-    let store = open(&dir);
-    let path = store.snapshot_dir(GROUP, "latest");
-    let export =
-        || store.checkpoint().unwrap().export(GROUP, &map, &path).unwrap().manifest().rows();
-    apply(&store, &map, GROUP, 1);
-    assert_eq!(export(), 2);
-    assert_eq!(export(), 2);
-    apply(&store, &map, GROUP, 2);
-    assert_eq!(export(), 4);
-    store.remove_snapshot(&SnapshotFiles::open(&path).unwrap()).unwrap();
-    assert_eq!(store.snapshots(GROUP).unwrap(), []);
 }
 
 #[test]
@@ -144,11 +124,7 @@ fn damaged_snapshots_are_refused_and_change_nothing() {
     apply(&a, &map, GROUP, 1);
     apply(&b, &map, GROUP, 7);
     let before = rows(&b);
-    let export = || {
-        let path = a.snapshot_dir(GROUP, "1");
-        let _ = fs::remove_dir_all(&path);
-        a.checkpoint().unwrap().export(GROUP, &map, &path).unwrap()
-    };
+    let receive = || b.receive_from(&a, GROUP, &map).unwrap();
     let flip = |path: &std::path::Path| {
         let mut bytes = fs::read(path).unwrap();
         let middle = bytes.len() / 2;
@@ -156,43 +132,29 @@ fn damaged_snapshots_are_refused_and_change_nothing() {
         fs::write(path, bytes).unwrap();
     };
 
-    let snapshot = export();
+    let snapshot = receive();
     flip(&snapshot.dir().join(&snapshot.manifest().files[0].name));
     let error = b.install(&snapshot).err().unwrap();
     assert!(matches!(error, Error::Snapshot { .. }), "{error}");
 
-    let snapshot = export();
+    let snapshot = receive();
     fs::remove_file(snapshot.dir().join(&snapshot.manifest().files[0].name)).unwrap();
     assert!(matches!(b.install(&snapshot), Err(Error::Io { .. })));
 
-    let snapshot = export();
+    let snapshot = receive();
     flip(&snapshot.dir().join(SnapshotFiles::MANIFEST));
     let error = SnapshotFiles::open(snapshot.dir()).err().unwrap();
     assert!(matches!(error, Error::Snapshot { .. }), "{error}");
+
+    let error = b.install(&a.receive_from(&a, GROUP, &map).unwrap()).unwrap_err();
+    assert!(error.to_string().ends_with("another store has received it"), "{error}");
 
     assert_eq!(rows(&b), before);
     assert_eq!(b.stopped(), None);
 }
 
 #[test]
-fn a_copy_that_was_damaged_meanwhile_is_made_again() {
-    let map = SlotMap::new(3);
-    let (dir_a, dir_b) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let (a, b) = (open(&dir_a), open(&dir_b));
-    apply(&a, &map, GROUP, 1);
-    let path = a.snapshot_dir(GROUP, "1");
-    let snapshot = a.checkpoint().unwrap().export(GROUP, &map, &path).unwrap();
-    b.install(&snapshot).unwrap();
-    let copy = b.snapshot_dir(GROUP, "1").join(&snapshot.manifest().files[0].name);
-    // A table has the same content under another name.
-    fs::remove_file(&copy).unwrap();
-    fs::write(&copy, "damaged").unwrap();
-    b.install(&snapshot).unwrap();
-    assert_eq!(rows_of(&b, &map, GROUP), rows_of(&a, &map, GROUP));
-}
-
-#[test]
-fn a_checkpoint_under_writes_has_the_rows_of_its_applied_position() {
+fn a_snapshot_under_writes_has_the_rows_of_its_applied_position() {
     let map = SlotMap::new(1);
     let group = GroupId::Anchors(0);
     let dir = tempfile::tempdir().unwrap();
@@ -207,12 +169,11 @@ fn a_checkpoint_under_writes_has_the_rows_of_its_applied_position() {
                 }
             }
         });
-        for name in 0..6 {
-            let path = store.snapshot_dir(group, &name.to_string());
-            let snapshot = store.checkpoint().unwrap().export(group, &map, &path).unwrap();
+        for round in 0..6 {
+            let snapshot = store.receive_from(&store, group, &map).unwrap();
             let applied = snapshot.manifest().applied.clone();
             let applied = applied.map_or(0, |bytes| u64::from_be_bytes(bytes.try_into().unwrap()));
-            assert_eq!(snapshot.manifest().rows(), 2 * applied, "checkpoint {name}");
+            assert_eq!(snapshot.manifest().rows(), 2 * applied, "round {round}");
         }
         done.store(true, std::sync::atomic::Ordering::Relaxed);
     });
@@ -222,9 +183,8 @@ fn a_checkpoint_under_writes_has_the_rows_of_its_applied_position() {
 fn what_a_crash_leaves_half_written_is_gone_at_the_next_start() {
     let dir = tempfile::tempdir().unwrap();
     drop(open(&dir));
-    let left = [dir.path().join("checkpoints/3"), dir.path().join("snapshots/anchors-1/7.tmp")];
+    let left = ["6", "7.tmp"].map(|name| dir.path().join("snapshots/anchors-1").join(name));
     left.iter().for_each(|path| fs::create_dir_all(path).unwrap());
-    let store = open(&dir);
+    drop(open(&dir));
     left.iter().for_each(|path| assert!(!path.exists(), "{}", path.display()));
-    assert_eq!(store.snapshots(GROUP).unwrap(), []);
 }

@@ -72,15 +72,6 @@ pub fn recent_problems() -> Vec<String> {
     PROBLEMS.lock().iter().cloned().collect()
 }
 
-/// Names whose level also holds for other crates. A part can have parts itself.
-const PARTS: [(&str, &[&str]); 5] = [
-    ("node", &["access", "backup", "config", "derived", "ingest", "query", "replica"]),
-    ("derived", &["duplicates", "follower", "indexer", "segments", "webhooks"]),
-    ("segments", &["experience"]),
-    ("query", &["reports"]),
-    ("replica", &["audit", "error", "usage"]),
-];
-
 /// Modules of the consensus library that log an error for each refused call, and for each message
 /// that is under way while a replica stops. The caller gets these errors, and the node logs why a
 /// replica has failed.
@@ -105,27 +96,10 @@ fn filter(level: &str) -> Result<EnvFilter, Error> {
     let unnamed = REVEALING_LIBRARIES.into_iter().filter(|library| !level.contains(library));
     whole.extend(unnamed.map(|library| format!("{library}=off,")));
     whole.push_str(level);
-    let whole = with_parts(&whole);
     // The library takes a misspelt level for the name of a module, and then logs nothing.
     let is_valid = |part: &str| part.contains('=') || part.trim().parse::<LevelFilter>().is_ok();
     let filter = EnvFilter::try_new(whole).ok().filter(|_| level.split(',').all(is_valid));
     filter.ok_or_else(|| Error::Level(level.to_owned()))
-}
-
-/// A filter in which the level of a name is also that of its parts, unless they have their own.
-fn with_parts(filter: &str) -> String {
-    let mut filter = filter.to_owned();
-    for (name, parts) in PARTS {
-        let prefix = format!("acquaint_{name}=");
-        let Some(own) = filter.rsplit(',').find_map(|one| one.trim().strip_prefix(&prefix)) else {
-            continue;
-        };
-        let inherited: String =
-            parts.iter().map(|part| format!("acquaint_{part}={own},")).collect();
-        // Of two levels for one name, the later one holds.
-        filter.insert_str(0, &inherited);
-    }
-    filter
 }
 
 /// Whether to write colours: only to a terminal, and not if `NO_COLOR` is set.
@@ -205,22 +179,6 @@ mod tests {
         }
         let named = filter("info,openraft=debug").unwrap().to_string();
         assert!(named.contains("openraft=debug") && !named.contains("error"), "{named}");
-    }
-
-    #[test]
-    fn the_level_of_the_node_holds_for_its_parts() {
-        let filter = filter("info,acquaint_query=warn,acquaint_node=debug").unwrap().to_string();
-        assert!(filter.contains("acquaint_ingest=debug"), "{filter}");
-        assert!(filter.contains("query=warn") && !filter.contains("query=debug"), "{filter}");
-        assert!(filter.contains("acquaint_audit=debug"), "{filter}");
-    }
-
-    #[test]
-    fn the_level_of_derived_data_holds_for_each_product() {
-        let filter = filter("acquaint_derived=trace,acquaint_node=warn").unwrap().to_string();
-        assert!(filter.contains("acquaint_indexer=trace"), "{filter}");
-        assert!(filter.contains("acquaint_experience=trace"), "{filter}");
-        assert!(filter.contains("acquaint_reports=warn"), "{filter}");
     }
 
     #[test]

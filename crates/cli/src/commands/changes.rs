@@ -2,7 +2,6 @@
 
 use acquaint_api::changes::{ChangeBody, ChangeCause, ChangeCursor, ChangesBody, ChangesQuery};
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_WAIT_SECONDS_MAX};
-use acquaint_api::profiles::Section;
 use clap::Args;
 
 use crate::connect::Connection;
@@ -71,11 +70,11 @@ fn line(change: &ChangeBody) -> String {
         ChangeCause::Missed => "earlier changes are deleted".to_owned(),
     });
     let messages = printable(&change.sample_message_ids.join(", "));
-    let sections = change.sections.iter().copied().map(Section::as_str).collect::<Vec<_>>();
+    let sections = printable(&change.sections.join(", "));
     let details: Vec<String> = cause
         .into_iter()
         .chain((!messages.is_empty()).then_some(messages))
-        .chain((!sections.is_empty()).then(|| sections.join(", ")))
+        .chain((!sections.is_empty()).then_some(sections))
         .collect();
     let profiles = match (&change.old, &change.new) {
         (old, new) if old.is_empty() && new.is_empty() => "every profile".to_owned(),

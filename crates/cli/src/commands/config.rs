@@ -67,8 +67,8 @@ pub(crate) async fn run(Arguments { command, connection }: Arguments) -> anyhow:
 }
 
 async fn reload(connection: &Connection) -> anyhow::Result<Exit> {
-    let report = connection.client()?.reload_report().await?;
-    let exit = explain(&report.reload.changes, "now", false)?;
+    let report = connection.client()?.reload().await?;
+    let exit = explain(&report.changes, "now", false)?;
     for warning in &report.warnings {
         eprintln!("warning: {} {}", printable(&warning.message), printable(&warning.advice));
     }

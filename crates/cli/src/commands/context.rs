@@ -42,14 +42,14 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let query = ContextQuery {
         budget: Some(arguments.budget),
         topic: arguments.topic,
+        period: Period { from: arguments.from, to: arguments.to },
         since: arguments.since,
         at: arguments.reading.into(),
         ..ContextQuery::default()
     };
     let client = arguments.connection.client()?;
     let now = jiff::Timestamp::now();
-    let (key, period) = (&arguments.key, Period { from: arguments.from, to: arguments.to });
-    let context = acquaint_context::context_with_period(&client, key, &query, &period, now).await?;
+    let context = acquaint_context::context(&client, &arguments.key, &query, now).await?;
     match &context.text {
         Some(text) if !arguments.json => terminal::print(text)?,
         _ => terminal::print_json(&context)?,

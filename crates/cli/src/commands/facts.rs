@@ -1,5 +1,6 @@
 //! `acquaint facts`: the facts about identity that operators add.
 
+use acquaint_api::ReadOptions;
 use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
 use clap::{Args, Subcommand};
 
@@ -134,7 +135,7 @@ impl From<Statement> for FactStatement {
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
         Command::List(list) => {
-            let facts = list.connection.client()?.facts().await?;
+            let facts = list.connection.client()?.facts(&ReadOptions::default()).await?;
             if list.json {
                 terminal::print_json(&facts)?;
                 return Ok(Exit::Success);

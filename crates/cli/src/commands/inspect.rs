@@ -74,6 +74,7 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
                 arguments.prefix
             ))
         })?;
+    acquaint_migrate::check_converted(&data_dir)?;
     let store = Store::open(&StoreOptions::new(&data_dir).read_only())
         .with_context(|| format!("cannot open the store in {}", data_dir.display()))?;
     warn_of_absent_groups(&store);

@@ -54,15 +54,15 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         at: arguments.reading.into(),
     };
     let found = match &arguments.as_of {
-        Some(time) => client.profile_as_of(key, time, &query).await?.into(),
-        None => client.profile_with_claimants(key, &query).await?,
+        Some(time) => client.profile_as_of(key, time, &query).await?,
+        None => client.profile(key, &query).await?,
     };
     if arguments.json {
         terminal::print_json(&found)?;
         return Ok(Exit::Success);
     }
-    terminal::print(&fitted(&profile_text(&found.profile)))?;
-    terminal::note_claims(&found.assurance.claims);
+    terminal::print(&fitted(&profile_text(&found)))?;
+    terminal::note_claims(&found.claims);
     for id in &found.claimed_by {
         terminal::print(&format!("also claimed, without proof, by {}\n", terminal::printable(id)))?;
     }

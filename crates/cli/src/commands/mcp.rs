@@ -1,5 +1,7 @@
 //! `acquaint mcp`: the tools for an agent on this machine, over standard input and output.
 
+use std::sync::Arc;
+
 use clap::Args;
 
 use crate::connect::Connection;
@@ -13,6 +15,6 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    acquaint_mcp::serve_stdio(arguments.connection.client()?).await?;
+    acquaint_mcp::serve_stdio(Arc::new(arguments.connection.client()?)).await?;
     Ok(Exit::Success)
 }

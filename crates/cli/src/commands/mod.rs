@@ -12,6 +12,7 @@ mod completions;
 mod config;
 mod connector;
 mod context;
+mod convert;
 mod demo;
 mod duplicates;
 mod erasures;
@@ -102,6 +103,8 @@ pub(crate) enum Command {
     Backup(backup::Arguments),
     /// Restore a backup into an empty data directory
     Restore(backup::restore::Arguments),
+    /// Convert the data directories of a stopped cluster of an earlier release
+    Convert(convert::Arguments),
     /// Create, list, rotate and revoke access keys
     Key(key::Arguments),
     /// Erase a customer from answers, files and backups
@@ -171,6 +174,7 @@ impl Command {
             Self::Cluster(arguments) => cluster::run(arguments).await,
             Self::Backup(arguments) => backup::run(arguments).await,
             Self::Restore(arguments) => backup::restore::run(arguments).await,
+            Self::Convert(arguments) => convert::run(arguments).await,
             Self::Key(arguments) => key::run(arguments).await,
             Self::Erase(arguments) => erasures::erase::run(arguments).await,
             Self::Erasures(arguments) => erasures::run(arguments).await,

@@ -163,6 +163,7 @@ async fn recover_keys(node: Arc<Node>) {
 
 /// Opens the node. One that is configured for a cluster first waits until it belongs to one.
 async fn start(config: &Config, server: &Server, url: &str) -> anyhow::Result<Arc<Node>> {
+    super::convert::at_start(config).await?;
     if let Some(unformed) = UnjoinedNode::open(config)? {
         let program = terminal::program();
         let scheme = connect::scheme(url);

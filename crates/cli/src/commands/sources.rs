@@ -1,6 +1,6 @@
 //! `acquaint sources`: what became of the messages of each write key and import.
 
-use acquaint_api::tracking::{LeftOutBody, SourceBody, SourcesReport};
+use acquaint_api::tracking::{LeftOutBody, SourceBody, SourcesBody};
 use clap::Args;
 
 use crate::connect::Connection;
@@ -18,7 +18,7 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let sources = arguments.connection.client()?.sources_report().await?;
+    let sources = arguments.connection.client()?.sources().await?;
     match arguments.json {
         true => terminal::print_json(&sources)?,
         false => terminal::print(&text(&sources))?,
@@ -26,7 +26,8 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
-fn text(SourcesReport { list: body, left_out, .. }: &SourcesReport) -> String {
+fn text(body: &SourcesBody) -> String {
+    let left_out = &body.left_out;
     if body.sources.is_empty() {
         return "no messages yet\n".to_owned();
     }
@@ -106,7 +107,7 @@ fn remarks(source: &SourceBody) -> impl Iterator<Item = [String; 6]> {
 
 #[cfg(test)]
 mod tests {
-    use acquaint_api::tracking::{RemarkBody, SampleBody, SourcesBody};
+    use acquaint_api::tracking::{RemarkBody, SampleBody};
 
     use super::*;
 
@@ -137,8 +138,8 @@ web     rejected  missing_identifier  2         m-7        missing identifier
 
 `acquaint identity doctor` says what to do
 ";
-        let body = SourcesBody { sources: vec![web], truncated: false };
-        assert_eq!(text(&SourcesReport::new(body, Vec::new())), expected);
-        assert_eq!(text(&SourcesReport::default()), "no messages yet\n");
+        let body = SourcesBody { sources: vec![web], ..SourcesBody::default() };
+        assert_eq!(text(&body), expected);
+        assert_eq!(text(&SourcesBody::default()), "no messages yet\n");
     }
 }

@@ -116,7 +116,14 @@ async fn list<T: Outline + Serialize, P: Into<StoryPage<T>>>(
 ) -> anyhow::Result<Exit> {
     let Arguments { key, connection, reading, id, state, limit, page, all, json } = arguments;
     let client = connection.client()?;
-    let mut query = StoryQuery { id, state, limit: Some(limit), page, at: reading.into() };
+    let mut query = StoryQuery {
+        id,
+        state,
+        limit: Some(limit),
+        page,
+        at: reading.into(),
+        ..StoryQuery::default()
+    };
     let last = loop {
         let page: StoryPage<T> = read(&client, &key, &query).await?.into();
         for entry in &page.entries {

@@ -1,7 +1,7 @@
 //! `acquaint timeline`: the interactions of a customer.
 
 use acquaint_api::TimelineQuery;
-use acquaint_api::profiles::{RecallQuery, TimelinePage};
+use acquaint_api::profiles::TimelinePage;
 use acquaint_context::{Calendar, hits_text};
 use clap::Args;
 
@@ -53,6 +53,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let client = arguments.connection.client()?;
     let page = arguments.page.as_deref().map(str::parse).transpose();
     let mut query = TimelineQuery {
+        q: arguments.query.clone(),
         channel: arguments.channel,
         event: arguments.event,
         from: arguments.from,
@@ -60,13 +61,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         limit: Some(arguments.limit),
         page: page.map_err(|error| InvalidArguments(format!("--page: {error}")))?,
         at: arguments.reading.into(),
+        ..TimelineQuery::default()
     };
     let mut shown = false;
     loop {
-        let page = match arguments.query.clone() {
-            None => client.timeline(&arguments.key, &query).await?,
-            q => client.recall(&arguments.key, &RecallQuery { q, timeline: query.clone() }).await?,
-        };
+        let page = client.timeline(&arguments.key, &query).await?;
         shown |= !page.interactions.is_empty();
         match arguments.query {
             Some(_) => print_hits(&page, arguments.json)?,

@@ -2,8 +2,9 @@
 //!
 //! A new secret is the only output on standard output, so that a script can store it.
 
-use acquaint_api::changes::{DeadLetterBody, WebhookBody, WebhookSecretBody, WebhooksBody};
-use acquaint_api::experience::SubscriptionRequest;
+use acquaint_api::changes::{
+    DeadLetterBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
+};
 use acquaint_api::keys::RotateKeyBody;
 use clap::{Args, Subcommand};
 
@@ -73,8 +74,8 @@ struct Webhook {
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
         Command::Create { address, segments, connection } => {
-            let webhook = SubscriptionRequest { url: address, segments };
-            print_secret(&connection.client()?.subscribe_webhook(&webhook).await?, "created")?;
+            let webhook = NewWebhookBody { url: address, segments };
+            print_secret(&connection.client()?.create_webhook(&webhook).await?, "created")?;
         }
         Command::Rotate { webhook: Webhook { id, connection }, overlap } => {
             let rotation = RotateKeyBody { overlap_seconds: overlap };

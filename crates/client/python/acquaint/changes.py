@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any, Callable, cast
 
-from .models import DerivedChangesBody
+from .models import ChangesBody
 from .values import listed
 
 # Seconds. Without it, a node that is catching up would get one request after the other.
@@ -33,7 +33,7 @@ class ChangeCalls:
         limit: int | None = None,
         purpose: str | None = None,
         max_staleness: float | None = None,
-    ) -> DerivedChangesBody:
+    ) -> ChangesBody:
         """The page after `cursor`. Without one, it is empty and has the cursor of this moment.
 
         `wait` and `max_staleness` are in seconds. `wait` must be shorter than the timeout.
@@ -46,7 +46,7 @@ class ChangeCalls:
             "purpose": purpose,
             "max_staleness": None if max_staleness is None else int(1000 * max_staleness),
         }
-        return cast(DerivedChangesBody, self._request("GET", "/v1/changes", query))
+        return cast(ChangesBody, self._request("GET", "/v1/changes", query))
 
     def follow_changes(
         self,
@@ -57,7 +57,7 @@ class ChangeCalls:
         limit: int | None = None,
         purpose: str | None = None,
         max_staleness: float | None = None,
-    ) -> Iterator[DerivedChangesBody]:
+    ) -> Iterator[ChangesBody]:
         """The pages after `cursor`, without end. After `wait` quiet seconds, a page is empty.
 
         An error ends it. After `cursor_expired` or `invalid_token`, begin without a cursor.

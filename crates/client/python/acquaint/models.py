@@ -545,13 +545,13 @@ class DeliveryBody(_DeliveryBody, total=False):
     error: Optional[str]  # The reason of the failure.
 
 
-class _DerivedChange(TypedDict):
+class _ChangeBody(TypedDict):
     kind: ChangeKind  # The kind of the change.
     new: list[str]  # The new profile ids.
     old: list[str]  # The previous profile ids.
 
 
-class DerivedChange(_DerivedChange, total=False):
+class ChangeBody(_ChangeBody, total=False):
     """A change that can also name derived sections."""
 
     cause: Optional[ChangeCause]
@@ -560,10 +560,10 @@ class DerivedChange(_DerivedChange, total=False):
     sections: list[str]
 
 
-class DerivedChangesBody(TypedDict):
+class ChangesBody(TypedDict):
     """A page of changes that can also name derived sections."""
 
-    changes: list[DerivedChange]  # The changes.
+    changes: list[ChangeBody]  # The changes.
     cursor: str  # The cursor of the next page.
     more: bool  # Whether the reader is not up to date yet.
     position: str  # The position of the page.

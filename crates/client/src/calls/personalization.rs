@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use acquaint_api::changes::{DerivedChangesBody, DerivedChangesQuery};
-use acquaint_api::experience::{CheckedComputedTrait, ComputedTraitRequest};
-use acquaint_api::profiles::{AssuredPreferences, PreferencesBody, PreferencesQuery};
+use acquaint_api::changes::{ChangesBody, ChangesQuery};
+use acquaint_api::profiles::{PreferencesBody, PreferencesQuery};
 use acquaint_api::{ErrorCode, ReadOptions};
 use futures::Stream;
 use reqwest::Method;
@@ -23,7 +22,7 @@ impl Client {
         &self,
         key: &str,
         query: &PreferencesQuery,
-    ) -> Result<AssuredPreferences, ClientError> {
+    ) -> Result<PreferencesBody, ClientError> {
         let computed = query.computed.as_ref().map(|names| match names.is_empty() {
             true => "true".to_owned(),
             false => names.join(","),
@@ -43,12 +42,9 @@ impl Client {
         }
     }
 
-    /// Returns a page of changes, with the derived sections of the query.
-    pub async fn derived_changes(
-        &self,
-        query: &DerivedChangesQuery,
-    ) -> Result<DerivedChangesBody, ClientError> {
-        let sections = Vec::from_iter(query.sections.names()).join(",");
+    /// Returns a page of the changes of customers, with the derived sections of the query.
+    pub async fn changes(&self, query: &ChangesQuery) -> Result<ChangesBody, ClientError> {
+        let sections = Vec::from_iter(query.derived.names()).join(",");
         let given = [
             ("derived", Some(sections).filter(|names| !names.is_empty())),
             ("cursor", query.cursor.as_ref().map(ToString::to_string)),
@@ -63,13 +59,13 @@ impl Client {
     /// begin another with the cursor of the last page.
     pub fn follow_changes(
         &self,
-        mut query: DerivedChangesQuery,
-    ) -> impl Stream<Item = Result<DerivedChangesBody, ClientError>> + use<> {
+        mut query: ChangesQuery,
+    ) -> impl Stream<Item = Result<ChangesBody, ClientError>> + use<> {
         if query.wait_seconds == 0 {
             query.wait_seconds = FOLLOW_WAIT_SECONDS;
         }
         futures::stream::try_unfold((self.clone(), query), |(client, mut query)| async move {
-            let page = client.derived_changes(&query).await?;
+            let page = client.changes(&query).await?;
             if page.more && page.changes.is_empty() {
                 tokio::time::sleep(BEHIND_PAUSE).await;
             }
@@ -77,21 +73,11 @@ impl Client {
             Ok(Some((page, (client, query))))
         })
     }
-
-    /// Creates or replaces a computed trait, with warnings if it reads nothing.
-    pub async fn put_checked_computed_trait(
-        &self,
-        name: &str,
-        request: &ComputedTraitRequest,
-    ) -> Result<CheckedComputedTrait, ClientError> {
-        let call = self.authorized(Method::PUT, &["v1", "computed-traits", name]);
-        self.read(call.json(request)).await
-    }
 }
 
 /// The answer to a query for a customer without any data.
-pub(crate) fn empty(query: &PreferencesQuery) -> AssuredPreferences {
+pub(crate) fn empty(query: &PreferencesQuery) -> PreferencesBody {
     let segments = query.segments.then(Vec::new);
     let computed = query.computed.as_ref().map(|_| Default::default());
-    PreferencesBody { segments, computed, ..PreferencesBody::default() }.into()
+    PreferencesBody { segments, computed, ..PreferencesBody::default() }
 }

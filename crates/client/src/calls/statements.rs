@@ -3,7 +3,9 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_api::profiles::{StatedBody, StatementRequest};
+use acquaint_api::profiles::{
+    ConsentPurposesBody, ConsentPurposesQuery, StatedBody, StatementRequest,
+};
 use backon::{BackoffBuilder, ExponentialBuilder};
 use reqwest::Method;
 
@@ -17,6 +19,14 @@ const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(20);
 
 impl Client {
+    /// Returns the consent purposes of the workspace. It fails if the one to check is unknown.
+    pub async fn consent_purposes(
+        &self,
+        query: &ConsentPurposesQuery,
+    ) -> Result<ConsentPurposesBody, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "consent-purposes"]).query(query)).await
+    }
+
     /// Stores a statement about the customer with this key.
     ///
     /// It is repeated up to three times while the node is unreachable or busy. All attempts are one

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use acquaint_api::Position;
-use acquaint_api::changes::{ChangeKind, DerivedChangesBody};
-use acquaint_api::profiles::AssuredPreferences;
+use acquaint_api::changes::{ChangeKind, ChangesBody};
+use acquaint_api::profiles::PreferencesBody;
 use quick_cache::unsync::Cache;
 
 /// The life of an entry that the feed does not cover.
@@ -33,7 +33,7 @@ pub(super) struct Entries {
 }
 
 struct Entry {
-    answer: Arc<AssuredPreferences>,
+    answer: Arc<PreferencesBody>,
     /// The answer has all changes before this instant.
     fresh: Instant,
     valid_until: Option<SystemTime>,
@@ -69,7 +69,7 @@ impl Entries {
         &self,
         key: &str,
         (now, wall): (Instant, SystemTime),
-    ) -> Option<Arc<AssuredPreferences>> {
+    ) -> Option<Arc<PreferencesBody>> {
         let entry = self.by_key.get(key)?;
         let end = match entry.is_followed {
             true => self.verified.unwrap_or(entry.fresh).max(entry.fresh) + self.staleness_max,
@@ -87,35 +87,34 @@ impl Entries {
     pub(super) fn keep(
         &mut self,
         key: String,
-        answer: Arc<AssuredPreferences>,
+        answer: Arc<PreferencesBody>,
         ticket: &Ticket,
         fresh: Instant,
     ) {
         let overlapped = usize::try_from(self.pages - ticket.pages).unwrap_or(usize::MAX);
         let Some(first) = self.recent.len().checked_sub(overlapped) else { return };
-        let id = answer.body.id.as_ref();
+        let id = answer.id.as_ref();
         if id.is_some_and(|id| self.recent.range(first..).any(|ids| ids.contains(id))) {
             return;
         }
         // A time that cannot be read has passed.
-        let valid_until = answer.assurance.valid_until.as_ref().map(|text| {
+        let valid_until = answer.valid_until.as_ref().map(|text| {
             text.parse::<jiff::Timestamp>()
                 .and_then(SystemTime::try_from)
                 .unwrap_or(SystemTime::UNIX_EPOCH)
         });
-        let is_followed = id.is_some() && ticket.has_cursor && !answer.body.pending;
+        let is_followed = id.is_some() && ticket.has_cursor && !answer.pending;
         self.by_key.insert(key, Entry { answer, fresh, valid_until, is_followed });
     }
 
     /// Applies a page. Unless there is more, it has all changes before `fresh`.
-    pub(super) fn apply(&mut self, page: DerivedChangesBody, fresh: Instant) {
+    pub(super) fn apply(&mut self, page: ChangesBody, fresh: Instant) {
         if page.changes.iter().any(|change| change.kind == ChangeKind::Everything) {
             self.clear();
         } else if !page.changes.is_empty() {
             let ids = page.changes.into_iter().flat_map(|one| one.old.into_iter().chain(one.new));
             let ids: HashSet<String> = ids.collect();
-            self.by_key
-                .retain(|_, one| one.answer.body.id.as_ref().is_none_or(|id| !ids.contains(id)));
+            self.by_key.retain(|_, one| one.answer.id.as_ref().is_none_or(|id| !ids.contains(id)));
             self.pages += 1;
             self.recent.push_back(ids);
             self.recent.drain(..self.recent.len().saturating_sub(RECENT_PAGES_MAX));
@@ -158,21 +157,18 @@ impl Entries {
 #[cfg(test)]
 mod tests {
     use acquaint_api::changes::{ChangeBody, ChangeCause};
-    use acquaint_api::profiles::PreferencesBody;
 
     use super::*;
 
     const STALENESS: Duration = Duration::from_secs(5);
 
-    fn answer(id: Option<&str>) -> Arc<AssuredPreferences> {
-        Arc::new(PreferencesBody { id: id.map(str::to_owned), ..Default::default() }.into())
+    fn answer(id: Option<&str>) -> Arc<PreferencesBody> {
+        Arc::new(PreferencesBody { id: id.map(str::to_owned), ..Default::default() })
     }
 
-    fn page(ids: &[&str], more: bool) -> DerivedChangesBody {
-        let change = |id: &&str| ChangeBody::new(vec![(*id).to_owned()], Vec::new(), None).into();
-        let mut page = DerivedChangesBody::default();
-        (page.changes, page.more) = (ids.iter().map(change).collect(), more);
-        page
+    fn page(ids: &[&str], more: bool) -> ChangesBody {
+        let change = |id: &&str| ChangeBody::new(vec![(*id).to_owned()], Vec::new(), None);
+        ChangesBody { changes: ids.iter().map(change).collect(), more, ..ChangesBody::default() }
     }
 
     fn following(start: Instant) -> Entries {
@@ -208,7 +204,7 @@ mod tests {
     fn a_read_that_a_change_has_overtaken_is_not_stored() {
         let now = Instant::now();
         let mut everything = page(&[], false);
-        everything.changes.push(ChangeBody::everything(ChangeCause::Rules).into());
+        everything.changes.push(ChangeBody::everything(ChangeCause::Rules));
         let many = vec![page(&["pf_b"], false); RECENT_PAGES_MAX + 1];
         for (pages, is_kept) in [
             (vec![page(&["pf_b"], false)], true),

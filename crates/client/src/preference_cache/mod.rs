@@ -15,9 +15,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
-use acquaint_api::changes::DerivedChangesQuery;
+use acquaint_api::changes::ChangesQuery;
 use acquaint_api::limits::CHANGES_PAGE_MAX;
-use acquaint_api::profiles::{AssuredPreferences, PreferencesQuery};
+use acquaint_api::profiles::{PreferencesBody, PreferencesQuery};
 use acquaint_api::{ErrorCode, Position};
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
@@ -51,7 +51,7 @@ pub struct CacheOptions {
     /// The longest wait for the store; by default 200 milliseconds.
     pub deadline: Duration,
     /// The answer without the store; by default an empty one.
-    pub default: Option<AssuredPreferences>,
+    pub default: Option<PreferencesBody>,
 }
 
 impl Default for CacheOptions {
@@ -71,7 +71,7 @@ impl Default for CacheOptions {
 #[non_exhaustive]
 pub struct CachedPreferences {
     /// The preferences. Those of a first visit are empty.
-    pub preferences: Arc<AssuredPreferences>,
+    pub preferences: Arc<PreferencesBody>,
     /// The origin of the preferences.
     pub source: CacheSource,
     /// The reason for the default. None if the store has only been too slow.
@@ -101,12 +101,12 @@ pub enum CacheSource {
 /// (options.query.segments, options.query.proof) = (true, true);
 /// let cache = PreferenceCache::start(node, [], options);
 /// let answer = cache.get("anonymous_id:b-7").await;
-/// println!("{:?} from {:?}", answer.preferences.body.segments, answer.source);
+/// println!("{:?} from {:?}", answer.preferences.segments, answer.source);
 /// # }
 /// ```
 pub struct PreferenceCache {
     shared: Arc<Shared>,
-    default: Arc<AssuredPreferences>,
+    default: Arc<PreferencesBody>,
     deadline: Duration,
     reads: Arc<Semaphore>,
     follower: JoinHandle<()>,
@@ -196,7 +196,7 @@ impl Drop for PreferenceCache {
 
 impl Shared {
     /// Reads a key from the first node that answers. The error is none if the last one has hung.
-    async fn read(&self, key: String) -> Result<Arc<AssuredPreferences>, Option<ClientError>> {
+    async fn read(&self, key: String) -> Result<Arc<PreferencesBody>, Option<ClientError>> {
         let mut last_error = None;
         for _ in &self.nodes {
             let (ticket, fresh) = (lock(&self.entries).begin_read(), fresh_until());
@@ -217,14 +217,18 @@ impl Shared {
     }
 
     async fn follow(self: Arc<Self>) {
-        let mut query = DerivedChangesQuery::default();
+        let mut query = ChangesQuery {
+            limit: Some(CHANGES_PAGE_MAX),
+            wait_seconds: 1,
+            at: self.query.at.clone(),
+            ..ChangesQuery::default()
+        };
         // Only a reader of derived sections hears of changed defaults, so it always is one.
-        (query.sections.segments, query.sections.computed) = (self.query.segments, true);
-        (query.limit, query.wait_seconds) = (Some(CHANGES_PAGE_MAX), 1);
-        query.at = self.query.at.clone();
+        query.derived.segments = self.query.segments;
+        query.derived.computed = true;
         loop {
             let (index, fresh) = (self.preferred.load(Ordering::Relaxed), fresh_until());
-            let polled = timeout(REQUEST_TIME_MAX, self.nodes[index].derived_changes(&query)).await;
+            let polled = timeout(REQUEST_TIME_MAX, self.nodes[index].changes(&query)).await;
             let (mut has_backlog, mut problem) = (false, None);
             match polled {
                 Ok(Ok(page)) => {

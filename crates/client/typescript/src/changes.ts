@@ -1,6 +1,6 @@
 // The feed of changes.
 
-import type { DerivedChangesBody } from "./models.js";
+import type { ChangesBody } from "./models.js";
 import type { ChangesOptions } from "./options.js";
 import { sleep, type Transport } from "./transport.js";
 import { selected } from "./values.js";
@@ -13,7 +13,7 @@ const WAIT_SECONDS = 20;
 export function readChanges(
   transport: Transport,
   options: ChangesOptions,
-): Promise<DerivedChangesBody> {
+): Promise<ChangesBody> {
   const { derived, maxStaleness, signal, ...rest } = options;
   const query = { ...rest, derived: selected(derived), max_staleness: maxStaleness };
   return transport.request("GET", "/v1/changes", { query, signal, wait: rest.wait });
@@ -23,11 +23,11 @@ export function readChanges(
 export async function* followChanges(
   transport: Transport,
   options: ChangesOptions,
-): AsyncGenerator<DerivedChangesBody, void> {
+): AsyncGenerator<ChangesBody, void> {
   const { signal, wait = WAIT_SECONDS } = options;
   let { cursor } = options;
   while (true) {
-    let page: DerivedChangesBody;
+    let page: ChangesBody;
     try {
       page = await readChanges(transport, { ...options, cursor, wait: cursor ? wait : undefined });
     } catch (error) {

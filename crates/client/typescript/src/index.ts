@@ -12,7 +12,7 @@ import type {
   ConversationsPage,
   CustomerTokenBody,
   CustomerTokenRequest,
-  DerivedChangesBody,
+  ChangesBody,
   DuplicatesBody,
   ErasureBody,
   ErasureMode,
@@ -155,7 +155,7 @@ export class Client extends ExperienceCalls {
   }
 
   /** A page of the feed of changes. It needs the scope `changes:read` or `export`. */
-  changes(options: ChangesOptions = {}): Promise<DerivedChangesBody> {
+  changes(options: ChangesOptions = {}): Promise<ChangesBody> {
     return readChanges(this.#transport, options);
   }
 
@@ -164,7 +164,7 @@ export class Client extends ExperienceCalls {
    * a page is empty. An error ends it. After `cursor_expired` or `invalid_token`, begin without a
    * cursor.
    */
-  followChanges(options: ChangesOptions = {}): AsyncGenerator<DerivedChangesBody, void> {
+  followChanges(options: ChangesOptions = {}): AsyncGenerator<ChangesBody, void> {
     return followChanges(this.#transport, options);
   }
 

@@ -809,7 +809,7 @@ export interface components {
             time: string;
         };
         /** @description A change that can also name derived sections. */
-        DerivedChange: {
+        ChangeBody: {
             cause?: components["schemas"]["ChangeCause"] | null;
             /** @description The id of the fact that an operator stated or undid. */
             fact?: string | null;
@@ -828,9 +828,9 @@ export interface components {
             sections?: string[];
         };
         /** @description A page of changes that can also name derived sections. */
-        DerivedChangesBody: {
+        ChangesBody: {
             /** @description The changes. */
-            changes: components["schemas"]["DerivedChange"][];
+            changes: components["schemas"]["ChangeBody"][];
             /** @description The cursor of the next page. */
             cursor: string;
             /** @description Whether the reader is not up to date yet. Such a page can be empty. */
@@ -3353,8 +3353,8 @@ export type CustomerTokenBody = components['schemas']['CustomerTokenBody'];
 export type CustomerTokenRequest = components['schemas']['CustomerTokenRequest'];
 export type DeliveriesBody = components['schemas']['DeliveriesBody'];
 export type DeliveryBody = components['schemas']['DeliveryBody'];
-export type DerivedChange = components['schemas']['DerivedChange'];
-export type DerivedChangesBody = components['schemas']['DerivedChangesBody'];
+export type ChangeBody = components['schemas']['ChangeBody'];
+export type ChangesBody = components['schemas']['ChangesBody'];
 export type DuplicateBody = components['schemas']['DuplicateBody'];
 export type DuplicatesBody = components['schemas']['DuplicatesBody'];
 export type EmotionBody = components['schemas']['EmotionBody'];

@@ -33,7 +33,7 @@ use crate::runtime::{
     WatchSenderOf,
 };
 use crate::state::State;
-use crate::state::snapshot::{Receiver, Sender};
+use crate::state::snapshot::Sender;
 
 /// The running groups of a node.
 pub struct Consensus<R: Runtime> {
@@ -94,8 +94,7 @@ impl<R: Runtime> Consensus<R> {
             }
         };
         let counters = Arc::<Counters>::default();
-        let receiver = Receiver::new(options.store.clone(), options.threading);
-        let server = Server::new(receiver, counters.clone());
+        let server = Server::new(counters.clone());
         options.transport.serve(Arc::new(server.clone()));
         let writer = LogWriter::start(options.store.clone(), options.threading, failure.report());
         let (stop, stopped) = <R::Watch as Watch>::channel(false);

@@ -43,8 +43,6 @@ pub struct Counters {
     pub proposals_micros: Count,
     /// Log entries applied.
     pub applied_entries: Count,
-    /// Retired: always 0.
-    pub prepared_entries: Count,
     /// The total time spent applying after the commit, in microseconds.
     pub apply_micros: Count,
     /// Successful rounds of read barriers with at least one reader.

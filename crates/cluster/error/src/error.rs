@@ -166,7 +166,6 @@ impl Error {
             | Self::Storage(
                 Storage::UnknownAlgorithm { .. }
                 | Storage::Derived { .. }
-                | Storage::UnknownRollup { .. }
                 | Storage::Unreachable { .. }
                 | Storage::Replacing { .. },
             ) => ErrorCode::Unavailable,

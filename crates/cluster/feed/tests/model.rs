@@ -196,10 +196,7 @@ impl World {
                 }
             }
             Event::Install(group) if self.applied(group) < self.logs[group].len() as u64 => {
-                let checkpoint = self.leader.checkpoint().unwrap();
-                let files = self.directory.path().join("files");
-                let snapshot = checkpoint.export(GROUPS[group], &SlotMap::new(2), &files).unwrap();
-                self.node().install(&snapshot).unwrap();
+                self.node().copy_group(&self.leader, GROUPS[group], &SlotMap::new(2)).unwrap();
                 self.writers[group].restored();
             }
             Event::Install(_) => {}

@@ -1,13 +1,13 @@
-//! The marks of erased identifiers and an index of the erasures: a copy of the registry's rows in
-//! memory, which ingest reads without the disk.
+//! The tombstones of erased identifiers and an index of the erasures: a copy of the registry's rows
+//! in memory, which ingest reads without the disk.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
-use acquaint_storage::row::{ErasureProgress, ErasureRow, Mark, MessagePrefix};
-use acquaint_storage::{Error, GroupId, KeyRange, NameHash, Order, Read, Store};
+use acquaint_storage::row::{ErasureProgress, ErasureRow, MessagePrefix, Tombstone};
+use acquaint_storage::{Error, KeyRange, NameHash, Order, Read, Store};
 use parking_lot::RwLock;
 use tokio::sync::Notify;
 
@@ -30,16 +30,16 @@ pub struct Erasures {
 /// The erasures of one workspace.
 #[derive(Default)]
 pub struct WorkspaceErasures {
-    /// The marks, by the ids of identifiers and of their matching keys.
-    pub marks: HashMap<IdentifierId, Mark>,
+    /// The tombstones, by the ids of identifiers and of their matching keys.
+    pub tombstones: HashMap<IdentifierId, Tombstone>,
     /// The incomplete erasures.
     pub open: BTreeMap<ErasurePlace, ErasureProgress>,
     all: BTreeSet<ErasurePlace>,
     /// The removed messages by anchor, in order.
     messages: HashMap<IdentifierId, Vec<MessagePrefix>>,
-    /// The pseudonyms of the refused purposes, by the ids of the marks. `None` stands for all,
-    /// after an erasure that has recorded none.
-    refusals: HashMap<IdentifierId, Option<BTreeSet<String>>>,
+    /// The pseudonyms of the refused purposes, by the ids of the tombstones. `None` stands for all,
+    /// after an erasure whose list is incomplete.
+    opt_outs: HashMap<IdentifierId, Option<BTreeSet<String>>>,
 }
 
 impl WorkspaceErasures {
@@ -54,25 +54,27 @@ impl WorkspaceErasures {
         self.messages.get(&anchor).is_some_and(|known| known.binary_search(&id()).is_ok())
     }
 
-    /// Whether the person with this mark had refused the purpose with this pseudonym, or may have.
+    /// Whether the person with this tombstone had refused the purpose with this pseudonym, or may
+    /// have.
     pub fn had_refused(&self, id: IdentifierId, purpose: &str) -> bool {
-        let refusals = self.refusals.get(&id);
-        refusals.is_some_and(|known| known.as_ref().is_none_or(|known| known.contains(purpose)))
+        let opt_outs = self.opt_outs.get(&id);
+        opt_outs.is_some_and(|known| known.as_ref().is_none_or(|known| known.contains(purpose)))
     }
 
-    /// Whether the erasure of a mark may have left rows of the person so far.
-    pub fn is_pending(&self, mark: &Mark) -> bool {
-        let range = (mark.time, NameHash([0; 16]))..=(mark.time, NameHash([u8::MAX; 16]));
+    /// Whether the erasure of a tombstone may have left rows of the person so far.
+    pub fn is_pending(&self, tombstone: &Tombstone) -> bool {
+        let range = (tombstone.time, NameHash([0; 16]))..=(tombstone.time, NameHash([u8::MAX; 16]));
         self.open.range(range).any(|(_, progress)| progress.answers.is_none())
     }
 
     fn add_survey(&mut self, row: &ErasureRow) {
-        let Some(survey) = &row.plan.survey else {
-            return self.refusals.extend(row.marks().map(|(id, _)| (id, None)));
-        };
-        for (id, _) in row.marks().filter(|_| !survey.refusals.is_empty()) {
-            if let Some(known) = self.refusals.entry(id).or_insert(Some(BTreeSet::new())) {
-                known.extend(survey.refusals.iter().cloned());
+        let survey = &row.plan.survey;
+        if survey.lacks_opt_outs {
+            self.opt_outs.extend(row.tombstones().map(|(id, _)| (id, None)));
+        }
+        for (id, _) in row.tombstones().filter(|_| !survey.opt_outs.is_empty()) {
+            if let Some(known) = self.opt_outs.entry(id).or_insert(Some(BTreeSet::new())) {
+                known.extend(survey.opt_outs.iter().cloned());
             }
         }
         for (anchor, messages) in &survey.messages {
@@ -88,14 +90,15 @@ impl WorkspaceErasures {
         if old.is_none_or(|old| old.plan != new.plan) {
             self.add_survey(new);
         }
-        for (id, mark) in new.marks() {
-            let known = self.marks.entry(id).or_insert(Mark { suppressions: 0, ..mark });
-            known.time = known.time.max(mark.time);
-            known.suppressions += mark.suppressions;
+        for (id, tombstone) in new.tombstones() {
+            let known =
+                self.tombstones.entry(id).or_insert(Tombstone { suppressions: 0, ..tombstone });
+            known.time = known.time.max(tombstone.time);
+            known.suppressions += tombstone.suppressions;
         }
-        for (id, mark) in old.into_iter().flat_map(ErasureRow::marks) {
-            self.marks.entry(id).and_modify(|known| {
-                known.suppressions = known.suppressions.saturating_sub(mark.suppressions);
+        for (id, tombstone) in old.into_iter().flat_map(ErasureRow::tombstones) {
+            self.tombstones.entry(id).and_modify(|known| {
+                known.suppressions = known.suppressions.saturating_sub(tombstone.suppressions);
             });
         }
         let place = (new.time, NameHash::of(&new.id));
@@ -133,13 +136,6 @@ impl Erasures {
     /// Whether an erasure has rows left, so that a scrub would not count for it.
     pub fn has_uncleared(&self) -> bool {
         self.any_open(|progress| progress.cleared.is_none())
-    }
-
-    /// Whether an erasure waits for a later round of the scrub than this one.
-    pub fn needs_scrub(&self, round: u64) -> bool {
-        self.any_open(|ErasureProgress { cleared, files, .. }| {
-            files.is_none() && cleared.as_ref().is_some_and(|at| at.at(GroupId::Registry) >= round)
-        })
     }
 
     /// Follows the change of a row.

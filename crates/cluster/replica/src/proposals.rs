@@ -11,11 +11,11 @@
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::Runtime;
 use acquaint_error::Error;
-use acquaint_storage::command::{CAUSE_COMMANDS, Caused, Command, RegistryOutcome};
+use acquaint_storage::command::{Command, FIRST_COMMANDS, RegistryOutcome};
 use acquaint_storage::{Store, codec};
 use bytes::Bytes;
 
-use crate::machine::members::{FIRST_COMMANDS, allowed_commands, members, older_than};
+use crate::machine::members::{allowed_commands, members, older_than};
 
 /// A command that the leader of its group has applied.
 pub struct Committed<T> {
@@ -80,17 +80,14 @@ pub fn waiting_upgrade(store: &Store) -> Result<Option<String>, Error> {
     }
 }
 
-/// The bytes of a command, if every node can apply it. They have its causes if all can read these.
+/// The bytes of a command, if every node can apply it.
 fn admitted<C: Command>(store: &Store, command: &C) -> Result<Bytes, Error> {
-    if allowed(store)? >= CAUSE_COMMANDS.max(command.since()) {
-        return Ok(Caused::encode(command).into());
-    }
     check_allowed(store, command.since())?;
     Ok(codec::encode(command).into())
 }
 
 /// Checks that every node can apply the commands of a version.
-pub fn check_allowed(store: &Store, since: u16) -> Result<(), Error> {
+fn check_allowed(store: &Store, since: u16) -> Result<(), Error> {
     // The first version needs no lookup.
     if since > FIRST_COMMANDS && since > allowed(store)? {
         return Err(too_new(store, since)?);
@@ -131,6 +128,8 @@ mod tests {
     use super::*;
     use crate::machine::members::COMMANDS;
 
+    const NEXT: u16 = FIRST_COMMANDS + 1;
+
     /// A command of a newer program.
     #[derive(Serialize, Deserialize)]
     struct Later(u16);
@@ -169,22 +168,22 @@ mod tests {
             assert_eq!(error.code(), ErrorCode::ClusterConflict);
             error.to_string()
         };
-        (1..=3).for_each(|node| has(node, if node == 2 { 2 } else { 1 }));
+        (1..=3).for_each(|node| has(node, if node == 2 { NEXT } else { FIRST_COMMANDS }));
         // Admitted and never started.
         has(4, 0);
-        assert!(admitted(&store, &Later(1)).is_ok());
-        assert!(refused(2).ends_with("remove node 1, 3"));
+        assert!(admitted(&store, &Later(FIRST_COMMANDS)).is_ok());
+        assert!(refused(NEXT).ends_with("remove node 1, 3"));
         let waiting = waiting_upgrade(&store).unwrap().unwrap();
         assert!(waiting.ends_with("upgrade or remove node 1, 3"), "{waiting}");
-        (1..=3).for_each(|node| has(node, 2));
+        (1..=3).for_each(|node| has(node, NEXT));
         assert_eq!(waiting_upgrade(&store).unwrap(), None);
         // Every node has announced the version, but the registry does not allow it yet.
-        assert!(refused(2).contains("has just been upgraded"));
+        assert!(refused(NEXT).contains("has just been upgraded"));
         let mut batch = store.batch(GroupId::Registry);
         let name = COMMANDS.to_owned();
-        batch.put(&Key::Setting { name }, &SettingRow::Commands(2));
+        batch.put(&Key::Setting { name }, &SettingRow::Commands(NEXT));
         batch.commit().unwrap();
-        assert!(admitted(&store, &Later(2)).is_ok());
-        assert!(refused(3).contains("remove node 1, 2, 3"));
+        assert!(admitted(&store, &Later(NEXT)).is_ok());
+        assert!(refused(NEXT + 1).contains("remove node 1, 2, 3"));
     }
 }

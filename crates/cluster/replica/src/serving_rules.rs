@@ -139,8 +139,7 @@ impl Epochs {
         let row = rules_row(rows, partition)?
             .ok_or_else(|| Error::MissingRow { key: rules_key(partition).to_string() })?;
         let matching = matching::function(&row.matching)?;
-        let algorithm = matching::algorithm(&row.matching);
-        let rules = Arc::new(Rules { matching, algorithm, ..row.rules });
+        let rules = Arc::new(Rules { matching, ..row.rules });
         let mut decoded = self.decoded.lock();
         if decoded.len() >= KEPT_MAX {
             decoded.clear();

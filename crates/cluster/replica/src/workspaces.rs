@@ -12,11 +12,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
 use acquaint_access::{
-    Caller, LoginSecret, Memo, PrivacyPolicy, Scope, StoredExperience, Things, Workspace, now,
+    Caller, LoginSecret, Memo, PrivacyPolicy, Scope, StoredExperience, Workspace, now,
 };
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{CONNECTOR_COMMANDS, THING_COMMANDS};
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
     SettingRow, StoryRules, UndoRow, WorkspaceRow, consent_purposes_setting, opt_outs_setting,
@@ -28,7 +27,7 @@ use parking_lot::Mutex;
 
 use crate::Erasures;
 use crate::machine::access_keys::access_keys;
-use crate::machine::members::{allowed_commands, members};
+use crate::machine::members::members;
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
@@ -154,9 +153,6 @@ impl Workspaces {
                 _ => {}
             }
         }
-        let allowed = allowed_commands(&view)?;
-        // An earlier program would resolve a vendor id as a browser.
-        let has_vendor_ids = allowed >= CONNECTOR_COMMANDS;
         let range = KeyRange::workspaces();
         for (_, row) in view.scan::<WorkspaceRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
             let secrets = identity_secrets.remove(&row.id).unwrap_or_default();
@@ -172,9 +168,7 @@ impl Workspaces {
                 _ => Arc::new(StoredExperience { row: defined, parsed: Memo::default() }),
             };
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
-            if has_vendor_ids {
-                workspace.namespaces = workspace.namespaces.with_vendor_ids();
-            }
+            workspace.namespaces = workspace.namespaces.with_vendor_ids();
             workspace.public_sources = public_sources.remove(&workspace.id).unwrap_or_default();
             workspace.trusts_pages = self.trusting.lock().contains(&workspace.name);
             workspace.retention = retentions.remove(&RetentionRow::setting(workspace.id));
@@ -187,11 +181,7 @@ impl Workspaces {
             if let Some(rules) = trait_rules.remove(&trait_rules_setting(workspace.id)) {
                 workspace.set_trait_rules(rules);
             }
-            workspace.set_things(match with_things.contains(&workspace.id) {
-                true => Things::Stored,
-                false if allowed >= THING_COMMANDS => Things::Possible,
-                false => Things::Unsupported,
-            });
+            workspace.set_things(with_things.contains(&workspace.id));
             *table.counts.entry(workspace.identity_group).or_default() += 1;
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }

@@ -10,11 +10,12 @@ use acquaint_access::{Disclosure, Workspace};
 use acquaint_api::profiles::TimelinePage;
 use acquaint_api::{ErrorCode, ProfileKeyError};
 use acquaint_consensus::Runtime;
+use acquaint_customer_view::{ReadContext, TimelineOptions};
 use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, IdentifierId};
 use acquaint_ingest::{Ack, ingest};
 use acquaint_profile::{Profile, WorkspaceId};
-use acquaint_query::{ReadContext, TimelineOptions, parsed, timeline};
+use acquaint_query::{parsed, timeline_page};
 use acquaint_replica::{LastEvidence, Replica};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, IngestBatch};
 use acquaint_storage::{GroupId, Slot};
@@ -80,7 +81,7 @@ impl<R: Runtime> Driver<'_, R> {
         )?;
         let options = TimelineOptions { limit: usize::MAX, ..TimelineOptions::default() };
         let key = key.parse().map_err(invalid_key)?;
-        match timeline::json(&context, &key, &options, <[u8]>::len) {
+        match timeline_page::json(&context, &key, &options, <[u8]>::len) {
             Ok(json) => {
                 let page: TimelinePage = parsed::body(&json)?;
                 let interactions = page.interactions.into_iter();

@@ -9,8 +9,8 @@
 //! - [`certificate`] issues certificates that the clients of the harness trust.
 //! - [`RecordingProxy`] stands between a real SDK and the node, records requests and injects
 //!   faults.
-//! - [`Writer`] is a client that retries while nodes fail; its [`Ledger`] finds lost and repeated
-//!   messages in an export.
+//! - [`Writer`] is a client that retries while nodes fail; its [`SentMessages`] find lost and
+//!   repeated messages in an export.
 //! - [`Observer`]s write and read at every consistency level; their [`Observations`] check the
 //!   guarantees.
 //! - [`FailoverClients`] switch to the next node when theirs refuses connections.
@@ -44,8 +44,8 @@ pub use address::free_address;
 pub use agent::AgentClient;
 pub use certificates::{CLUSTER, certificate, client_builder, write_certificate};
 pub use clients::{
-    FailoverClients, FailoverReport, ImportOptions, Key, Ledger, Observations, Observer, Writer,
-    import,
+    FailoverClients, FailoverReport, ImportOptions, Key, Observations, Observer, SentMessages,
+    Writer, import,
 };
 pub use environment::{number_from, seed_from, sized};
 #[cfg(target_os = "linux")]

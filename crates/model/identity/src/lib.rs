@@ -61,7 +61,7 @@ mod worklist;
 
 pub use epoch_build::{BuildStep, EpochBuild};
 pub use model::{
-    Algorithm, AttributionRow, BuildCursor, BuildingEpoch, Candidate, CandidateRow, Cause, Class,
+    ALGORITHM, AttributionRow, BuildCursor, BuildingEpoch, Candidate, CandidateRow, Cause, Class,
     CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange, EXTENT_ROWS_MAX,
     Effects, EpochsRow, Evidence, EvidenceIdentifier, Explanation, ExtentRow, FACTS_PER_VERTEX_MAX,
     Fact, FactId, FactRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId, IdentifierRow, InvalidId,

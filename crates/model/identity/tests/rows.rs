@@ -89,12 +89,7 @@ fn every_row_survives_bincode() {
 #[test]
 fn rules_survive_bincode() {
     let rules = RowValue::from(RulesRow {
-        rules: Rules::parse_as(
-            acquaint_identity::Algorithm::First,
-            "",
-            &[("user_id", true), ("email", false)],
-        )
-        .unwrap(),
+        rules: Rules::parse("", &[("user_id", true), ("email", false)]).unwrap(),
         matching: MatchingRow { version: 1, settings: vec![1, 2] },
         text: "# none".to_owned(),
         author: "operator".to_owned(),

@@ -1,4 +1,4 @@
-//! The compiled standard rules of the first algorithm, compared with a frozen copy.
+//! The compiled standard rules, compared with a frozen copy.
 //!
 //! - The partition depends on every number. A change of `config/identity.toml` must also change
 //!   this copy, so that none happens by accident.
@@ -15,8 +15,7 @@ fn check(name: &str, namespaces: &[(&str, bool)]) {
     // others.
     let crate_dir = std::env::var("CARGO_MANIFEST_DIR").expect("cargo tells where the crate is");
     let path = Path::new(&crate_dir).join(format!("tests/standard/{name}.json"));
-    // The test of differences has those of the newest algorithm.
-    let rules = Rules::parse_as(acquaint_identity::Algorithm::First, "", namespaces).unwrap();
+    let rules = Rules::parse("", namespaces).unwrap();
     if std::env::var_os("ACQUAINT_TEST_WRITE").is_some() {
         let text = serde_json::to_string_pretty(&rules).unwrap();
         std::fs::write(&path, text + "\n").unwrap();

@@ -1,7 +1,7 @@
 //! Probabilistic matching of people who share no identifier, after Fellegi and Sunter.
 //!
 //! ```text
-//! traits ─► Record ─┬─► Survey: candidate pairs ─► levels ─► Model ─► pairs ─► plan
+//! traits ─► Record ─┬─► PopulationScan: candidate pairs ─► levels ─► Model ─► pairs ─► plan
 //!                   └─► People: the candidates for one record ─┘
 //! ```
 //!
@@ -35,4 +35,4 @@ pub use people::People;
 pub use plan::{GROUP_MAX, Verdict, groups, plan};
 pub use reading::{Reading, Role};
 pub use record::Record;
-pub use survey::{PROBABILITY_MIN, Pair, Survey};
+pub use survey::{PROBABILITY_MIN, Pair, PopulationScan};

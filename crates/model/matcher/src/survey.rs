@@ -30,7 +30,7 @@ impl Pair {
 
 /// The model of a population, and its duplicates.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Survey {
+pub struct PopulationScan {
     /// The model.
     pub model: Model,
     /// The pairs from [`PROBABILITY_MIN`] on, the most likely first.
@@ -53,7 +53,7 @@ impl Population<'_> {
     }
 }
 
-impl Survey {
+impl PopulationScan {
     /// Estimates the model, and scores the candidate pairs.
     pub fn of(records: &[&Record], names: &NameRules) -> Self {
         let candidates = blocking::candidates(records);

@@ -72,7 +72,7 @@ impl ConsentSum {
                 let decider = Decider { subject: Some(place.id), public: key.public };
                 self.add_unproved(&key.subject, decider, entry);
             } else if !decisions.iter().filter(|(own, ..)| **own == key.subject).any(is_own) {
-                // Rollups of earlier releases do not have the browser.
+                // A bound of the decisions has dropped this one, and its browser with it.
                 self.add_unproved(&key.subject, UNKNOWN, entry);
             }
         }

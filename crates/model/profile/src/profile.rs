@@ -101,9 +101,9 @@ impl Profile {
     /// The orders by currency, each counted once. Without a complete ledger they are sums.
     pub fn orders(&self, rules: OrderRules<'_>) -> BTreeMap<Currency, Orders> {
         let ledger = &self.rollup.story.ledger;
-        match self.rollup.has_story() && !ledger.lacks_senders {
-            true => ledger.totals(&self.order_rules(rules)),
-            false => self.order_sums(rules.servers_only || !rules.sources.is_empty()),
+        match ledger.lacks_senders {
+            true => self.order_sums(rules.servers_only || !rules.sources.is_empty()),
+            false => ledger.totals(&self.order_rules(rules)),
         }
     }
 

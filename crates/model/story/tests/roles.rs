@@ -1,7 +1,7 @@
 //! The roles of interactions are frozen: replicas store what follows from them.
 
 use acquaint_profile::Kind;
-use acquaint_profile::reading::{Aliases, Edition, Reading};
+use acquaint_profile::reading::{Aliases, Reading};
 
 use crate::script;
 
@@ -39,36 +39,36 @@ fn events_have_their_roles_and_only_acts_of_the_customer_are_visits() {
     "#;
     for row in table.trim().lines() {
         let (line, expected) = row.split_once(" => ").unwrap();
-        assert_eq!(by_editions(line), [expected; 2], "{line}");
+        assert_eq!(role(line), expected, "{line}");
     }
 }
 
 #[test]
-fn the_second_edition_knows_payments_and_bills() {
+fn payments_and_bills_have_their_roles() {
     let table = r#"
-        Invoice Paid {"invoice_id": 1} => Event visit => Order(Placed)
-        Subscription Renewed {} => Event visit => Order(Placed)
-        Order Completed {"renewal": true} => Order(Placed) visit => Order(Placed)
-        Order Completed {"total": "-5 EUR"} => Order(Placed) visit => Order(Refunded)
-        Credit Note Issued {"total": 5} => Routine visit => Order(Refunded)
-        Order Paid {"order_id": 1} => Event visit => Order(Updated)
-        Order Failed {"order_id": 1} => Failure visit => Order(Updated)
-        Order Failed {} => Failure visit => Failure visit
-        Order Delayed {"order_id": 1} => Failure visit => Failure
-        Invoice Issued {} => Routine visit => Routine
-        Invoice Viewed {} => Routine visit => Routine visit
-        Reminder Sent {} => Routine visit => Routine
-        Reminder Created {} => Routine visit => Routine visit
-        Invite Sent {} => Routine visit => Routine visit
-        Payment Failed {"invoice_id": 1} => Failure visit => Failure
-        Payment Failed {"order_id": 1} => Failure visit => Failure visit
-        Trial Ended {} => Event visit => Event
-        Complaint Filed {} => Routine visit => Event visit
-        Account Deleted {} => Routine visit => Event visit
+        Invoice Paid {"invoice_id": 1} => Order(Placed)
+        Subscription Renewed {} => Order(Placed)
+        Order Completed {"renewal": true} => Order(Placed)
+        Order Completed {"total": "-5 EUR"} => Order(Refunded)
+        Credit Note Issued {"total": 5} => Order(Refunded)
+        Order Paid {"order_id": 1} => Order(Updated)
+        Order Failed {"order_id": 1} => Order(Updated)
+        Order Failed {} => Failure visit
+        Order Delayed {"order_id": 1} => Failure
+        Invoice Issued {} => Routine
+        Invoice Viewed {} => Routine visit
+        Reminder Sent {} => Routine
+        Reminder Created {} => Routine visit
+        Invite Sent {} => Routine visit
+        Payment Failed {"invoice_id": 1} => Failure
+        Payment Failed {"order_id": 1} => Failure visit
+        Trial Ended {} => Event
+        Complaint Filed {} => Event visit
+        Account Deleted {} => Event visit
     "#;
     for row in table.trim().lines() {
         let (line, expected) = row.split_once(" => ").unwrap();
-        assert_eq!(by_editions(line).join(" => "), expected, "{line}");
+        assert_eq!(role(line), expected, "{line}");
     }
 }
 
@@ -79,15 +79,13 @@ fn only_the_identify_of_a_browser_is_a_visit() {
     {
         let mut sent = script(&format!("{source}: Any {{}}")).remove(0);
         (sent.kind, sent.message_id) = (Kind::Identify, id.parse().unwrap());
-        let is_visit = |edition| Reading::by(edition, &sent, &Aliases::default()).is_visit();
-        assert_eq!([Edition::First, Edition::Second].map(is_visit), [true, expected]);
+        assert_eq!(Reading::of(&sent, &Aliases::default()).is_visit(), expected);
     }
 }
 
-fn by_editions(line: &str) -> [String; 2] {
-    let (sent, aliases) = (script(&format!("shop: {line}")), Aliases::default());
-    [Edition::First, Edition::Second].map(|edition| {
-        let reading = Reading::by(edition, &sent[0], &aliases);
-        format!("{:?}{}", reading.role, if reading.is_visit() { " visit" } else { "" })
-    })
+fn role(line: &str) -> String {
+    let sent = script(&format!("shop: {line}"));
+    let aliases = Aliases::default();
+    let reading = Reading::of(&sent[0], &aliases);
+    format!("{:?}{}", reading.role, if reading.is_visit() { " visit" } else { "" })
 }

@@ -9,9 +9,9 @@ use acquaint_api::experience::{
     AnnotationStatusBody,
 };
 use acquaint_config::AnnotationConfig;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_query::ReadContext;
 use acquaint_storage::Slot;
 use acquaint_storage::command::{
     AnnotatorChange, AnnotatorRow, HistoryPass, RegistryCommand, TextCounts,
@@ -58,7 +58,7 @@ impl Annotations {
             while !preview.scan.is_done() && began.elapsed() < preview.time_max() {
                 let model = model.clone();
                 let step = move |context: &ReadContext<'_>| preview.step(context, model.as_deref());
-                preview = self.query.read_for_write(caller, step).await?;
+                preview = self.reads.read_for_write(caller, step).await?;
             }
             Ok(preview.extrapolated(model.as_ref().map(|model| &model.endpoint.config)))
         };
@@ -127,9 +127,7 @@ impl Annotations {
         body.tokens_today = if report.day == now.day() { report.tokens } else { 0 };
         body.tokens_per_day = config.tokens_per_day.into();
         let purpose = Disclosure::for_purpose(config.purpose.as_deref(), workspace);
-        body.problem = if !self.ingest.takes_annotations() {
-            Some("a node of the cluster needs an upgrade".to_owned())
-        } else if is_silent {
+        body.problem = if is_silent {
             Some("no node reports progress: check that all have this configuration".to_owned())
         } else if let Err(unknown) = purpose {
             Some(unknown.to_string())

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use acquaint_access::now;
 use acquaint_audit::Audit;
 use acquaint_config::{AnnotationConfig, Config};
+use acquaint_customer_view::Reads;
 use acquaint_error::Error;
 use acquaint_ingest::Ingest;
 use acquaint_profile::Annotation;
-use acquaint_query::Query;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::command::{AnnotatorReport, TextCounts};
 use tokio::sync::watch;
@@ -24,7 +24,7 @@ pub(crate) type Models = BTreeMap<String, Arc<Model>>;
 pub struct Annotations {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
     pub(crate) ingest: Arc<Ingest>,
     pub(crate) metrics: Metrics,
     pub(crate) models: watch::Sender<Models>,
@@ -47,13 +47,13 @@ impl Annotations {
     pub fn new(
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
         ingest: &Arc<Ingest>,
     ) -> Result<Self, Error> {
         let annotations = Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
             ingest: Arc::clone(ingest),
             metrics: Metrics::new(local.counters().registry())?,
             models: watch::Sender::default(),

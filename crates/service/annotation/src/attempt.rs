@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_ingest::{Ingest, Occasion};
 use acquaint_profile::{Inference, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::command::Original;
 

@@ -4,10 +4,10 @@ use std::collections::{BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_profile::{Day, Interaction, Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::{FactSections, FeedChange, InteractionRow};
 use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
 

@@ -46,13 +46,12 @@ impl Annotator {
 
     fn own_models(
         &mut self,
-        Annotations { local, ingest, .. }: &Annotations,
+        Annotations { local, .. }: &Annotations,
     ) -> Result<BTreeMap<WorkspaceId, Arc<Model>>, Error> {
         let mut own = BTreeMap::new();
         for (name, model) in self.models.borrow_and_update().iter() {
             if let Some(workspace) = local.workspaces().by_name(name)
                 && local.group(workspace.identity_group)?.is_leader()
-                && ingest.takes_annotations()
             {
                 own.insert(workspace.id, Arc::clone(model));
             }

@@ -34,7 +34,7 @@ pub use facts::name as customer_name;
 pub use fence::{clean, fence};
 pub use preferences::{effective, is_same_name};
 pub use selection::Selection;
-pub use service::{candidates, context, context_with_period};
+pub use service::{candidates, context};
 pub use statement::{
     closing_statement, consent_statement, preference_statement, removal_statement, statement,
     typed_consent_statement,
@@ -49,4 +49,3 @@ pub use text::wording::{
     interval_text, measure_caveats, measure_text,
 };
 pub use tokens::count as count_tokens;
-pub use topic::tallied_timeline;

@@ -6,8 +6,8 @@ use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::context::{CandidateBody, ContextBody, ContextFormat, ContextQuery};
 use acquaint_api::experience::COMPUTED_CONTEXT_FIELD;
 use acquaint_api::limits::{CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN};
-use acquaint_api::profiles::{ClaimedProfileBody, LookupRequest, ProfileBody, Section};
-use acquaint_api::story::{Period, STORY_FIELD};
+use acquaint_api::profiles::{LookupRequest, ProfileBody, Section};
+use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError};
 use jiff::Timestamp;
 
@@ -24,30 +24,16 @@ const CANDIDATES_MAX: usize = 16;
 /// The sections that tell candidates apart.
 const CANDIDATE_SECTIONS: [&str; 2] = ["traits", "seen"];
 
-/// The context of a customer, as of `now`.
+/// The context of a customer, as of `now`. With a period but no topic, everything in the period
+/// matches.
 ///
 /// # Errors
 ///
-/// Those of a profile lookup. A budget or `since` that is invalid is `invalid_request`.
-pub async fn context<S: Service>(
-    service: &S,
+/// Those of a profile lookup. A budget, a period or `since` that is invalid is `invalid_request`.
+pub async fn context(
+    service: &dyn Service,
     key: &str,
     query: &ContextQuery,
-    now: Timestamp,
-) -> Result<ContextBody, ServiceError> {
-    context_with_period(service, key, query, &Period::default(), now).await
-}
-
-/// The same with the matches in a period. Without a topic, everything in it matches.
-///
-/// # Errors
-///
-/// Those of [`context`]. An invalid period is `invalid_request`.
-pub async fn context_with_period<S: Service>(
-    service: &S,
-    key: &str,
-    query: &ContextQuery,
-    period: &Period,
     now: Timestamp,
 ) -> Result<ContextBody, ServiceError> {
     let budget = query.budget.unwrap_or(CONTEXT_TOKENS_DEFAULT);
@@ -57,26 +43,25 @@ pub async fn context_with_period<S: Service>(
         )));
     }
     let since = query.since.as_deref().map(str::parse::<Since>).transpose().map_err(invalid)?;
-    if since.is_some() && !period.is_unbounded() {
+    if since.is_some() && !query.period.is_unbounded() {
         return Err(invalid("`since` cannot be combined with `from` or `to`"));
     }
-    let ClaimedProfileBody { profile, claimed_by, time_zone, assurance, .. } =
-        match read(service, key, &query.at).await {
-            Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
-                return ambiguous(service, &error, query).await;
-            }
-            profile => profile?,
-        };
-    let calendar = &Calendar::new(now, time_zone.as_deref());
+    let profile = match read(service, key, &query.at).await {
+        Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
+            return ambiguous(service, &error, query).await;
+        }
+        profile => profile?,
+    };
+    let calendar = &Calendar::new(now, profile.time_zone.as_deref());
     let mut facts = facts(&profile, calendar);
-    facts.extend(claimants(&claimed_by));
-    facts.extend(claims(&assurance));
+    facts.extend(claimants(&profile.claimed_by));
+    facts.extend(claims(&profile));
     let as_of = position(&facts).to_string();
     let replaced = since.as_ref().map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
     facts.push(today(calendar));
     let mut room = Room { budget, format: query.format, calendar, replaced, usual: None };
     room.set_usual_source(&facts);
-    let card = match Subject::new(query.topic.as_deref(), period, &query.at) {
+    let card = match Subject::new(query.topic.as_deref(), &query.period, &query.at) {
         Some(subject) if since.is_none() => {
             card_about(service, &subject, &profile, facts, &mut room).await?
         }
@@ -111,15 +96,13 @@ pub async fn context_with_period<S: Service>(
 
 /// The card with the results of a search.
 async fn card_about(
-    service: &impl Service,
+    service: &dyn Service,
     subject: &Subject<'_>,
     profile: &ProfileBody,
     mut facts: Vec<Fact>,
     room: &mut Room<'_>,
 ) -> Result<Card, ServiceError> {
-    let Some(found) = subject.search(service, &profile.id, room.budget).await? else {
-        return Ok(choose(facts, &BTreeSet::new(), room));
-    };
+    let found = subject.search(service, &profile.id, room.budget).await?;
     pin_what_is_open(&mut facts, room);
     facts.extend(subject.search_accounts(service, profile, room.calendar).await);
     let relevant = merge(&mut facts, &found, subject, profile, room.calendar);
@@ -138,8 +121,8 @@ async fn card_about(
 /// # Errors
 ///
 /// Those of a batch lookup.
-pub async fn candidates<S: Service>(
-    service: &S,
+pub async fn candidates(
+    service: &dyn Service,
     ids: &[String],
     purpose: Option<&str>,
 ) -> Result<(Vec<CandidateBody>, Option<String>), ServiceError> {
@@ -158,11 +141,11 @@ pub async fn candidates<S: Service>(
 }
 
 /// The whole profile with its story and its measures.
-async fn read<S: Service>(
-    service: &S,
+async fn read(
+    service: &dyn Service,
     key: &str,
     at: &ReadOptions,
-) -> Result<ClaimedProfileBody, ServiceError> {
+) -> Result<ProfileBody, ServiceError> {
     let fields = Section::ALL.map(Section::as_str).into_iter().chain([
         STORY_FIELD,
         "measures",
@@ -172,12 +155,12 @@ async fn read<S: Service>(
     ]);
     let fields = fields.map(str::to_owned).collect();
     let query = ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() };
-    service.profile_with_claimants(key, &query).await
+    service.profile(key, &query).await
 }
 
 /// The answer for an identifier that several customers share.
-async fn ambiguous<S: Service>(
-    service: &S,
+async fn ambiguous(
+    service: &dyn Service,
     error: &ServiceError,
     query: &ContextQuery,
 ) -> Result<ContextBody, ServiceError> {

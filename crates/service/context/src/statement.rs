@@ -45,7 +45,7 @@ pub fn consent_statement(purpose: &str, consent: &ConsentRequest) -> StatementRe
 /// The statement of a consent whose purpose a person or a model has typed. It fails unless the
 /// workspace knows the purpose, or the customer has decided on it before.
 pub async fn typed_consent_statement(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     purpose: &str,
     granted: bool,

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::review::duplicates::DuplicateBody;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Statement};
 use acquaint_matcher::{GROUP_MAX, Hold, Holds, Pair, Verdict, plan};
 use acquaint_profile::{ProfileId, WorkspaceId};
-use acquaint_query::ReadContext;
 
 use crate::Duplicates;
 use crate::duplicates::threshold;
@@ -83,7 +83,7 @@ impl Duplicates {
             Some(of_first_step) => of_first_step,
             None => self.survey(&table, Sources::Servers).await?,
         };
-        let read = self.query.read(caller, Action::PreviewDuplicates, move |_, context| {
+        let read = self.reads.read(caller, Action::PreviewDuplicates, move |context| {
             let judge = Judge { table: &table, model: &findings.survey.model };
             let planner = Planner { context, judge, ids: &findings.ids, above, accepted };
             let first = |members: &[u32]| Some(findings.ids[members[0] as usize]);

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_api::ErrorCode;
+use acquaint_customer_view::Reads;
 use acquaint_error::Error;
 use acquaint_indexer::Search;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::Query;
 use acquaint_replica::LocalReplica;
 use acquaint_usage::Usage;
 use parking_lot::Mutex;
@@ -26,7 +26,7 @@ const SURVEYS_MAX: usize = 2;
 pub struct Duplicates {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) usage: Arc<Usage>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
     pub(crate) search: Arc<Search>,
     /// The records of the workspaces that have asked for them.
     pub(crate) tables: Mutex<BTreeMap<WorkspaceId, Arc<Table>>>,
@@ -39,13 +39,13 @@ impl Duplicates {
     pub fn new(
         local: &Arc<LocalReplica>,
         usage: &Arc<Usage>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
         search: &Arc<Search>,
     ) -> Result<Self, Error> {
         Ok(Self {
             local: Arc::clone(local),
             usage: Arc::clone(usage),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
             search: Arc::clone(search),
             tables: Mutex::default(),
             surveys: Arc::new(Semaphore::new(SURVEYS_MAX)),

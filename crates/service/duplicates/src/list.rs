@@ -6,10 +6,10 @@ use std::time::Duration;
 use acquaint_access::{Action, Caller, Disclosure, Scope, Workspace};
 use acquaint_api::limits::REVIEW_PAGE_DEFAULT;
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
+use acquaint_customer_view::{ReadContext, page_size};
 use acquaint_error::Error;
 use acquaint_matcher::{Field, PROBABILITY_MIN, Pair};
 use acquaint_profile::ProfileId;
-use acquaint_query::{ReadContext, page_size};
 use acquaint_replica::ReadGuarantee;
 
 use crate::Duplicates;
@@ -50,7 +50,7 @@ impl Duplicates {
             None => self.survey(&table, Sources::All).await?,
         };
         let pending = is_behind || findings.changes < changes;
-        let read = self.query.read(caller, Action::ListDuplicates, move |_, context| {
+        let read = self.reads.read(caller, Action::ListDuplicates, move |context| {
             Ok(DuplicatesBody { pending, ..page(context, &table, &findings, start, above, limit)? })
         });
         read.await

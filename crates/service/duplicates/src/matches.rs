@@ -9,10 +9,10 @@ use acquaint_access::{Action, Caller, Disclosure, Workspace};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::Section;
 use acquaint_api::review::duplicates::{MatchBody, MatchRequest, MatchesBody};
+use acquaint_customer_view::page_size;
 use acquaint_error::Error;
 use acquaint_matcher::{Hold, PROBABILITY_MIN, Record, Role};
 use acquaint_profile::{IdentifierId, ProfileId, Value};
-use acquaint_query::page_size;
 use acquaint_replica::ReadGuarantee;
 use acquaint_search::{ProfileDocument, VALUE_BYTES_MAX, VALUES_MAX, path_root};
 
@@ -52,7 +52,7 @@ impl Duplicates {
         let (wanted, mut body) =
             read_request(request, &table.conventions, &workspace, &disclosure)?;
         let findings = self.survey_for_model(&table).await?;
-        let read = self.query.read(caller, Action::MatchPerson, move |_, context| {
+        let read = self.reads.read(caller, Action::MatchPerson, move |context| {
             let (model, conventions) = (&findings.survey.model, &table.conventions);
             let mut found = table.records.read().people.find(model, &wanted, &conventions.names);
             found.retain(|(_, score)| {

@@ -7,6 +7,7 @@ use acquaint_api::profiles::Section;
 use acquaint_api::review::duplicates::{
     ComparedProfileBody, DuplicateBody, MatchPartBody, MergeHoldBody,
 };
+use acquaint_customer_view::{ReadContext, is_complete};
 use acquaint_error::Error;
 use acquaint_identity::{
     EvidenceIdentifier, FACTS_PER_VERTEX_MAX, FactId, IdentifierId, Member, ProfileView, Reader,
@@ -15,7 +16,6 @@ use acquaint_identity::{
 use acquaint_indexer::person_document;
 use acquaint_matcher::{Hold, Holds, Model, Record, Role, Score};
 use acquaint_profile::{Profile, ProfileId, Value};
-use acquaint_query::{ReadContext, is_complete};
 use acquaint_search::path_root;
 
 use crate::table::Table;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_matcher::{Pair, Record, Survey, groups};
+use acquaint_matcher::{Pair, PopulationScan, Record, groups};
 use acquaint_priority::Priority;
 use acquaint_profile::ProfileId;
 use parking_lot::Mutex;
@@ -21,7 +21,7 @@ const SLOW: Duration = Duration::from_secs(10);
 
 /// The result of a survey. Of people it has only the profile ids, which are keyed hashes.
 pub(crate) struct Findings {
-    pub(crate) survey: Survey,
+    pub(crate) survey: PopulationScan,
     /// The profile of each record, in order.
     pub(crate) ids: Vec<ProfileId>,
     /// The groups of the likely pairs.
@@ -64,7 +64,7 @@ impl Table {
         let (changes, serves_both) = (state.changes, state.trusted.is_empty());
         drop(state);
         let records: Vec<&Record> = records.iter().map(Arc::as_ref).collect();
-        let survey = Survey::of(&records, &self.conventions.names);
+        let survey = PopulationScan::of(&records, &self.conventions.names);
         let groups = groups(
             &survey.pairs[..survey.pairs.partition_point(|pair| pair.probability() >= LIKELY)],
         );

@@ -32,7 +32,7 @@ impl StoredSettings {
         }
     }
 
-    /// Stores both parts. Without computed traits, every version can read the row.
+    /// Stores both parts.
     pub fn write(self, row: &mut ExperienceRow) {
         let mut document = self.measures;
         if !self.computed.is_empty() {

@@ -7,16 +7,12 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::ErrorCode;
-use acquaint_api::experience::{
-    CheckedComputedTrait, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
-};
+use acquaint_api::experience::{ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody};
 use acquaint_api::limits::SEGMENT_NAME_BYTES_MAX;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_model::ComputedTrait;
 use acquaint_experience_rows::{Experience, HasExperience};
-use acquaint_query::ReadContext;
-use acquaint_replica::proposals;
-use acquaint_storage::command::{COMPUTED_COMMANDS, PERSONALIZATION_COMMANDS};
 use acquaint_storage::row::ExperienceRow;
 use serde_json::Value;
 
@@ -29,7 +25,7 @@ impl Segments {
     /// The computed traits that the caller may read.
     pub async fn computed_traits(&self, caller: &Caller) -> Result<ComputedTraitsBody, Error> {
         self.usage.check_lookups(caller, 1)?;
-        let read = self.query.read(caller, Action::ReadComputedTraits, |_, context| {
+        let read = self.reads.read(caller, Action::ReadComputedTraits, |context| {
             let experience = context.workspace.experience();
             let names = experience.definitions.computed().keys();
             let visible =
@@ -48,48 +44,35 @@ impl Segments {
     ) -> Result<ComputedTraitBody, Error> {
         self.usage.check_lookups(caller, 1)?;
         let name = name.to_owned();
-        self.query
-            .read(caller, Action::ReadComputedTraits, move |_, context| readable(context, &name))
+        self.reads
+            .read(caller, Action::ReadComputedTraits, move |context| readable(context, &name))
             .await
     }
 
-    /// Creates or replaces a computed trait. The segments that use it are built again.
+    /// Creates or replaces a computed trait. The segments that use it are built again. The
+    /// response has warnings if it reads nothing in a sample of the customers.
     pub async fn put_computed_trait(
-        &self,
+        self: &Arc<Self>,
         caller: &Caller,
         name: &str,
         request: &ComputedTraitRequest,
     ) -> Result<ComputedTraitBody, Error> {
-        // An earlier program would refuse the whole settings, and use the defaults.
-        proposals::check_allowed(self.local.store(), COMPUTED_COMMANDS)?;
-        if parse(request).is_ok_and(|(definition, _)| definition.has_unless()) {
-            proposals::check_allowed(self.local.store(), PERSONALIZATION_COMMANDS)?;
-        }
         let put = |known: &Experience, next: &mut ExperienceRow| put(known, next, name, request);
         let stored = self.define(caller, Action::PutComputedTrait.on(name), put).await?;
         if stored.evaluated == stored.revision {
             self.catch_up(caller.workspace, Some(stored.revision)).await?;
         }
-        Ok(body(self.local.workspace(caller.workspace)?.experience(), name, request.clone()))
-    }
-
-    /// The same, with warnings if it reads nothing in a sample of the customers.
-    pub async fn put_checked_computed_trait(
-        self: &Arc<Self>,
-        caller: &Caller,
-        name: &str,
-        request: &ComputedTraitRequest,
-    ) -> Result<CheckedComputedTrait, Error> {
-        let stored = self.put_computed_trait(caller, name, request).await?;
-        let ((definition, _), proposes) = (parse(request)?, caller.may(Scope::ProfilesRead));
+        let stored =
+            body(self.local.workspace(caller.workspace)?.experience(), name, request.clone());
+        let (definition, _) = parse(request)?;
+        let proposes = caller.may(Scope::ProfilesRead);
         let trial = move |all: &Population<'_>| all.try_computed(&definition, proposes);
         let warnings = self.read_population(caller, Action::ReadComputedTraits, None, trial).await;
-        let mut checked = CheckedComputedTrait::from(stored);
         // The definition is stored, so an error would mislead.
-        checked.warnings = warnings.unwrap_or_else(|error| {
+        let warnings = warnings.unwrap_or_else(|error| {
             vec![format!("cannot try the definition on customers: {error}")]
         });
-        Ok(checked)
+        Ok(ComputedTraitBody { warnings, ..stored })
     }
 
     /// Deletes a computed trait that no condition uses.
@@ -171,7 +154,17 @@ fn readable(context: &ReadContext<'_>, name: &str) -> Result<ComputedTraitBody, 
 fn body(experience: &Experience, name: &str, request: ComputedTraitRequest) -> ComputedTraitBody {
     let ComputedTraitRequest { of, op, property, limit, says, context } = request;
     let segments = experience.segments_using(name).map(str::to_owned).collect();
-    ComputedTraitBody { name: name.to_owned(), of, op, property, limit, says, context, segments }
+    ComputedTraitBody {
+        name: name.to_owned(),
+        of,
+        op,
+        property,
+        limit,
+        says,
+        context,
+        segments,
+        warnings: Vec::new(),
+    }
 }
 
 fn invalid(message: impl ToString) -> Error {

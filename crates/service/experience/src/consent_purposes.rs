@@ -6,10 +6,10 @@
 use acquaint_access::{Caller, Workspace};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ConsentPurposesBody, ConsentPurposesQuery};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::customers::Rows;
 use acquaint_profile::{Timestamp, same_purpose, unknown_purpose};
-use acquaint_query::ReadContext;
 use serde_json::Value;
 
 use crate::Segments;
@@ -128,6 +128,6 @@ impl Segments {
             })?;
             Ok(is_granted)
         };
-        self.query.read_for_write(caller, read).await
+        self.reads.read_for_write(caller, read).await
     }
 }

@@ -9,16 +9,13 @@ use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
 };
 use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_experience_model::account::exclude_claims;
+use acquaint_experience_model::account::complete_claims;
 use acquaint_experience_model::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_experience_rows::{Experience, HasExperience, StoredSettings, encode};
-use acquaint_query::ReadContext;
-use acquaint_replica::proposals;
-use acquaint_storage::command::{
-    CLAIMS_COMMANDS, EDITION_COMMANDS, RegistryCommand, RegistryOutcome,
-};
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
 use serde_json::{Value, json};
 
@@ -79,7 +76,7 @@ impl Segments {
         let put = |known: &Experience, next: &mut ExperienceRow| {
             let mut request = request.clone();
             if let Some(when) = &mut request.when {
-                self.complete(when, &stored_condition(known, name))?;
+                complete_claims(when, false);
             }
             put(known, next, name, &request)
         };
@@ -133,14 +130,10 @@ impl Segments {
         settings: &Value,
     ) -> Result<ExperienceBody, Error> {
         Settings::parse(settings).map_err(invalid)?;
-        if settings.get("time_zone").is_some() {
-            // An earlier program would refuse the whole document, and use the defaults.
-            proposals::check_allowed(self.local.store(), EDITION_COMMANDS)?;
-        }
         let replaced = json!(self.local.workspace(caller.workspace)?.experience().stored.measures);
         self.check_purposes(caller, settings, &replaced).await?;
         let set = |known: &Experience, next: &mut ExperienceRow| {
-            let settings = self.complete_stages(settings.clone(), known)?;
+            let settings = complete_stages(settings.clone());
             let parsed = Settings::parse(&settings).map_err(invalid)?;
             let segments = known.definitions.segments();
             let after = Definitions::new(parsed.clone(), None, segments.clone())
@@ -163,25 +156,6 @@ impl Segments {
         };
         self.define(caller, Action::SetExperience.into(), set).await?;
         Ok(experience_body(self.local.workspace(caller.workspace)?.experience()))
-    }
-
-    /// Gives a condition that replaces the `stored` one the defaults of new leaves.
-    fn complete(&self, when: &mut Value, stored: &Value) -> Result<(), Error> {
-        if exclude_claims(when, stored) {
-            // An earlier program would give the segment no members, or use the default stages.
-            proposals::check_allowed(self.local.store(), CLAIMS_COMMANDS)?;
-        }
-        Ok(())
-    }
-
-    /// The same for each stage in valid settings.
-    fn complete_stages(&self, mut settings: Value, known: &Experience) -> Result<Value, Error> {
-        let stored = known.stored.measures.get("stage").and_then(Value::as_array);
-        for stage in settings.get_mut("stage").and_then(Value::as_array_mut).into_iter().flatten() {
-            let same = stored.into_iter().flatten().find(|one| one["name"] == stage["name"]);
-            self.complete(&mut stage["when"], same.map_or(&Value::Null, |one| &one["when"]))?;
-        }
-        Ok(settings)
     }
 
     /// Stores the next revision of the definitions, and returns it.
@@ -377,7 +351,7 @@ pub(crate) fn readable(context: &ReadContext<'_>, name: &str) -> Result<SegmentR
 }
 
 /// The condition of a segment as it is stored, or null.
-pub(crate) fn stored_condition(known: &Experience, name: &str) -> Value {
+fn stored_condition(known: &Experience, name: &str) -> Value {
     let row = known.row.segments.get(name);
     row.and_then(|row| serde_json::from_str(&row.when).ok()).unwrap_or_default()
 }
@@ -440,4 +414,12 @@ fn body(
 fn experience_body(experience: &Experience) -> ExperienceBody {
     let settings = experience.definitions.settings().to_json();
     ExperienceBody { settings, forecast: experience.fit.as_ref().map(forecast::body) }
+}
+
+/// Gives the condition of each stage in valid settings the defaults of its leaves.
+fn complete_stages(mut settings: Value) -> Value {
+    for stage in settings.get_mut("stage").and_then(Value::as_array_mut).into_iter().flatten() {
+        complete_claims(&mut stage["when"], false);
+    }
+    settings
 }

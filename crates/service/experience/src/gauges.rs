@@ -5,13 +5,13 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_model::Figure;
 use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_priority::Priority;
 use acquaint_profile::{Day, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker, signed};
 use acquaint_storage::row::TransitionsRow;
 use prometheus::GaugeVec;

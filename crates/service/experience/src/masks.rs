@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_query::ReadContext;
 use serde_json::Value;
 
 /// The channels that the program itself names, and other usual ones.

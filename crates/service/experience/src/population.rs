@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::{ErrorCode, Position};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_model::Zone;
 use acquaint_experience_rows::HasExperience;
@@ -17,7 +18,6 @@ use acquaint_experience_rows::customers::{Encoded, Rows, WorkspaceProgress};
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_storage::DerivedStore;
 use acquaint_storage::row::SegmentRow;
 use prometheus::IntCounter;
@@ -137,7 +137,8 @@ impl<'a> Population<'a> {
             segment: self.segment.as_ref(),
             is_audience: self.is_audience,
             consent: self.context.disclosure().consent(),
-            // While a jump of the clock is unconfirmed, a consent ends by the later of the two times.
+            // While a jump of the clock is unconfirmed, a consent ends by the later of the two
+            // times.
             at: self.at.max(acquaint_access::now()),
         }
     }
@@ -177,7 +178,7 @@ impl Segments {
     /// Stops the clock of segments and measures at a time, for tests.
     pub fn simulate_time(&self, time: Timestamp) {
         *self.results.simulated.lock() = Some(time);
-        self.local.wake_followers();
+        self.local.wake_feed_readers();
     }
 
     /// Ends each turn of a workspace at once, for tests of the backlog.
@@ -218,7 +219,7 @@ impl Segments {
         let position = position.filter(|_| !is_rereading);
         let (store, at) = (self.result_store()?, self.now());
         let passes = Some(self.gauges.passes.clone());
-        let read = self.query.read(caller, action, move |_, context| {
+        let read = self.reads.read(caller, action, move |context| {
             read(Population {
                 position,
                 passes,
@@ -262,7 +263,7 @@ impl Segments {
         };
         let mut evaluated = self.results.evaluated.subscribe();
         if !has(&evaluated.borrow(), revision) {
-            self.local.wake_followers();
+            self.local.wake_feed_readers();
         }
         let _ =
             tokio::time::timeout(WAIT_MAX, evaluated.wait_for(|done| has(done, revision))).await;

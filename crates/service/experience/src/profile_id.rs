@@ -2,10 +2,10 @@
 
 use acquaint_access::now;
 use acquaint_api::ProfileKey;
+use acquaint_customer_view::{ReadContext, is_complete};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{ProfileId, WorkspaceId};
-use acquaint_query::{ReadContext, is_complete};
 use acquaint_storage::row::{MembershipCause, StandingsRow};
 use acquaint_storage::{Key, Read, View};
 

@@ -7,11 +7,11 @@ use std::time::Instant;
 
 use acquaint_api::ErrorCode;
 use acquaint_audit::Audit;
+use acquaint_customer_view::Reads;
 use acquaint_error::Error;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_feed::FeedCursor;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_query::Query;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::DerivedStore;
 use acquaint_usage::Usage;
@@ -25,7 +25,7 @@ pub struct Segments {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
     pub(crate) usage: Arc<Usage>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
     /// The members of segments, and the parts of customers in measures.
     pub(crate) results: Results,
     pub(crate) gauges: Gauges,
@@ -37,13 +37,13 @@ impl Segments {
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
         usage: &Arc<Usage>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
     ) -> Result<Self, Error> {
         Ok(Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
             results: Results::default(),
             gauges: Gauges::new(local.counters().registry())?,
         })

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use acquaint_customer_view::{Attribution, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, ProfileView, Scope};
 use acquaint_profile::{Day, StrandId};
-use acquaint_query::{Attribution, ReadContext};
 use acquaint_storage::row::{AddedInteractions, FactSections};
 use parking_lot::Mutex;
 

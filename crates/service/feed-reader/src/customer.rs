@@ -2,9 +2,9 @@
 
 use std::cell::OnceCell;
 
+use acquaint_customer_view::{Folded, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_query::{Folded, ReadContext};
 
 /// A customer in one view of the store. All its readers share one fold, with its interactions.
 pub struct Customer {

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::ReadContext;
 
 use crate::{Change, Customer};
 

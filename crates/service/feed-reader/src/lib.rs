@@ -10,7 +10,7 @@
 
 mod change;
 mod customer;
-mod follower;
+mod feed_tail;
 mod index;
 mod index_feeder;
 mod reader;
@@ -18,7 +18,7 @@ mod workers;
 
 pub use change::{Change, Changed};
 pub use customer::Customer;
-pub use follower::{FeedPart, Followed, Follower, WorkspaceChanges};
+pub use feed_tail::{FeedPart, FeedRead, FeedTail, WorkspaceChanges};
 pub use index::{Ending, Index, IndexPart};
 pub use index_feeder::IndexFeeder;
 pub use reader::{Part, Reader};

@@ -12,11 +12,11 @@ use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::LocalReplica;
 
-use crate::{Ending, FeedPart, Followed, Follower, Index, IndexPart, Workers, WorkspaceChanges};
+use crate::{Ending, FeedPart, FeedRead, FeedTail, Index, IndexPart, Workers, WorkspaceChanges};
 
 /// The reader of a node.
 pub struct Reader {
-    follower: Follower,
+    tail: FeedTail,
     index: Option<Weak<dyn Index>>,
     /// Whether the last part has begun at the cursor of the index.
     was_turn_of_index: bool,
@@ -42,9 +42,9 @@ pub struct Part {
 impl Reader {
     /// A reader with an index, if the node has one.
     pub fn new(local: &LocalReplica, index: Option<Weak<dyn Index>>) -> Self {
-        let follower = Follower::new(local, FeedCursor::default());
+        let tail = FeedTail::new(local, FeedCursor::default());
         // The evaluator has the first turn, so that a scan finds the changed customers done.
-        Self { follower, index, was_turn_of_index: true, served: [false; 2] }
+        Self { tail, index, was_turn_of_index: true, served: [false; 2] }
     }
 
     /// The index.
@@ -65,7 +65,8 @@ impl Reader {
         let served = [from == own, of_index.as_ref().is_some_and(|one| one.includes(from))];
         let (feed, is_lost) = self.read(local, from, last, served)?;
 
-        // An output that is ahead of a lost cursor finds out in its own turn whether it is lost too.
+        // An output that is ahead of a lost cursor finds out in its own turn whether it is lost
+        // too.
         let has_part =
             |cursor: &FeedCursor| if is_lost { cursor == from } else { cursor.includes(from) };
         let is_left_out = of_index.as_ref().is_some_and(|cursor| !has_part(cursor));
@@ -77,7 +78,8 @@ impl Reader {
             return Ok(part);
         }
         part.feed_index(local)?;
-        let (workspaces, cursor) = (BTreeMap::new(), own.clone());
+        let workspaces = BTreeMap::new();
+        let cursor = own.clone();
         Ok(Part { workspaces, cursor, is_lost: false, is_end: false, more: true, index: None })
     }
 
@@ -85,7 +87,7 @@ impl Reader {
     pub fn feed_index(&mut self, local: &LocalReplica) -> Result<bool, Error> {
         let Some(index) = self.index().and_then(Index::next_part) else {
             // The index wakes the reader when it has room again.
-            self.follower.ignore_news();
+            self.tail.ignore_news();
             return Ok(false);
         };
         let (feed, is_lost) = self.read(local, &index.cursor().clone(), None, [false, true])?;
@@ -101,7 +103,7 @@ impl Reader {
 
     /// Waits until there may be changes.
     pub async fn wait(&mut self) {
-        self.follower.wait().await;
+        self.tail.wait().await;
     }
 
     /// The part after a cursor, and whether that is lost.
@@ -114,15 +116,15 @@ impl Reader {
     ) -> Result<(FeedPart, bool), Error> {
         // An output that has missed a part lacks the profiles that were reported there.
         let has_newcomer = served.iter().zip(self.served).any(|(is, was)| *is && !was);
-        if has_newcomer || self.follower.cursor() != from {
-            self.follower.rewind(from.clone());
+        if has_newcomer || self.tail.cursor() != from {
+            self.tail.rewind(from.clone());
         }
         self.forget();
-        let followed = self.follower.next_until(local, last)?;
+        let read = self.tail.next_until(local, last)?;
         self.served = served;
-        Ok(match followed {
-            Followed::Changes(part) => (part, false),
-            Followed::Lost(cursor) => {
+        Ok(match read {
+            FeedRead::Changes(part) => (part, false),
+            FeedRead::Lost(cursor) => {
                 (FeedPart { workspaces: BTreeMap::new(), cursor, more: false }, true)
             }
         })

@@ -5,9 +5,9 @@ use std::sync::LazyLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use acquaint_access::Workspace;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_priority::yield_to_lookups;
-use acquaint_query::ReadContext;
 use acquaint_replica::{LocalReplica, STOPPING};
 
 /// The customers for which a further thread is worth its start.

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::{ReadContext, is_complete, timeline};
 use acquaint_error::Error;
 use acquaint_feed_reader::Customer;
 use acquaint_identity::ProfileView;
@@ -12,7 +13,6 @@ use acquaint_profile::{
     FIRST_NAME_TRAITS, FULL_NAME_TRAITS, IdentifierId, Interaction, LAST_NAME_TRAITS, Profile,
     ProfileId, Timestamp, purpose_key,
 };
-use acquaint_query::{ReadContext, is_complete, timeline};
 use acquaint_search::{Activity, Named, Passages, Period, ProfileDocument, VALUES_MAX};
 
 use crate::story_cache::Stories;

@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_feed_reader::{Change, Customer, Ending, Index, IndexPart};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::ProfileId;
-use acquaint_query::ReadContext;
 use parking_lot::MutexGuard;
 
 use crate::Search;

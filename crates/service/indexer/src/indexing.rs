@@ -21,12 +21,12 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_feed_reader::Customer;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{ProfileId, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_search::{Activity, ProfileDocument, SearchIndex, Update};
 
 use crate::Search;
@@ -134,7 +134,7 @@ impl Indexing {
             let end = search.local.replica().feed.end(&search.local.store().view())?;
             return self.begin_build(search, end, true).map(|()| Step::MORE);
         };
-        if !is_building && (progress.has_gap || index.is_outdated()) {
+        if !is_building && (progress.has_gap || index.cursor().is_none()) {
             return self.begin_build(search, progress.feed, progress.has_gap).map(|()| Step::MORE);
         }
         let (delivery, cursor) = take_queue(search, &progress.feed);
@@ -206,7 +206,7 @@ fn take_queue(search: &Search, cursor: &FeedCursor) -> (Delivery, FeedCursor) {
     let taken = queue.take(cursor);
     // The reader has passed the index over, and may have no other reason for a step.
     if search.is_stalled.swap(false, Ordering::Relaxed) || was_closed {
-        search.local.wake_followers();
+        search.local.wake_feed_readers();
     }
     taken
 }

@@ -5,11 +5,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use acquaint_customer_view::{Depth, Folded, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Value;
 use acquaint_profile::reading::{Aliases, Reading, Role, WORDS, plain_name, readable};
-use acquaint_query::{Depth, Folded, ReadContext};
 use acquaint_search::{Named, ProfileDocument, Reference};
 use acquaint_story::{Matter, Report, Story};
 

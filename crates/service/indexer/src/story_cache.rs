@@ -6,10 +6,10 @@
 use std::mem::take;
 use std::sync::Arc;
 
+use acquaint_customer_view::{Folded, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{ProfileId, WorkspaceId};
-use acquaint_query::{Folded, ReadContext};
 use acquaint_search::{Passages, ProfileDocument};
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
@@ -73,7 +73,7 @@ impl Stories<'_> {
     ) -> Result<ProfileDocument, Error> {
         let (rollup, key) = (&folded.profile.rollup, (context.workspace.id, id));
         let mut document = ProfileDocument::new(key.0, id);
-        let is_counted = rollup.has_story() && acquaint_query::is_complete(view, folded);
+        let is_counted = acquaint_customer_view::is_complete(view, folded);
         if is_counted && rollup.story.notable == 0 {
             return Ok(document);
         }

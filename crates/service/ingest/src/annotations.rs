@@ -7,16 +7,12 @@ use std::collections::BTreeMap;
 use acquaint_access::now;
 use acquaint_api::ErrorCode;
 use acquaint_error::Error;
-use acquaint_profile::{Annotation, Flags, Inference, WorkspaceId};
-use acquaint_replica::proposals;
-use acquaint_storage::command::{
-    ANNOTATION_COMMANDS, AnchorsCommand, AnchorsOutcome, Annotate, Original,
-};
+use acquaint_profile::{Annotation, Inference, WorkspaceId};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Annotate, Original};
 use acquaint_storage::{GroupId, Slot};
 use futures::future::try_join_all;
 
 use crate::Ingest;
-use crate::batcher::entries::Entry;
 use crate::normalize::annotation::invalid;
 
 /// The annotations of one command. Messages of senders wait while it is applied.
@@ -32,11 +28,6 @@ pub enum Occasion {
 }
 
 impl Ingest {
-    /// Whether every node knows annotations.
-    pub fn takes_annotations(&self) -> bool {
-        proposals::allowed(self.local.store()).is_ok_and(|allowed| allowed >= ANNOTATION_COMMANDS)
-    }
-
     /// Stores the answers of a model, and returns the number of new ones. The others were repeated,
     /// or their originals are gone or have changed.
     pub async fn annotate(
@@ -46,7 +37,6 @@ impl Ingest {
         occasion: Occasion,
         answers: Vec<(Original, Inference)>,
     ) -> Result<u64, Error> {
-        self.require_annotations()?;
         let mut by_group = BTreeMap::<GroupId, Vec<_>>::new();
         for (original, inference) in answers {
             if !inference.is_valid() {
@@ -85,22 +75,5 @@ impl Ingest {
             stored += count;
         }
         Ok(stored)
-    }
-
-    /// Fails if the messages of an export have an annotation that some node could not read.
-    pub(crate) fn check_restored(&self, entries: &[Entry]) -> Result<(), Error> {
-        let mut messages = entries.iter().flat_map(|entry| &entry.batch.messages.messages);
-        match messages.any(|message| message.interaction.flags.contains(Flags::ANNOTATED)) {
-            true => self.require_annotations(),
-            false => Ok(()),
-        }
-    }
-
-    fn require_annotations(&self) -> Result<(), Error> {
-        if self.takes_annotations() {
-            return Ok(());
-        }
-        let message = "annotations need a newer version on every node: finish the upgrade";
-        Err(Error::Unavailable { message: message.to_owned() })
     }
 }

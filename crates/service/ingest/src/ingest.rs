@@ -5,18 +5,19 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use acquaint_access::{Action, Caller, Scope};
-use acquaint_api::Position;
+use acquaint_api::profiles::PreferenceBody;
 use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictKind};
+use acquaint_api::{Position, ProfileKey};
 use acquaint_audit::Audit;
 use acquaint_config::IngestConfig;
+use acquaint_customer_view::Reads;
 use acquaint_error::Error;
 use acquaint_priority::yield_to_lookups;
-use acquaint_profile::{Interaction, MessageId, WorkspaceId};
-use acquaint_query::Query;
-use acquaint_replica::{Erasures, LastEvidence, LocalReplica, proposals, rollups};
-use acquaint_storage::command::{MessageOutcome, UNDO_COMMANDS};
+use acquaint_profile::{IdentifierId, Interaction, MessageId, WorkspaceId};
+use acquaint_replica::{Erasures, LastEvidence, LocalReplica};
+use acquaint_storage::command::MessageOutcome;
 use acquaint_usage::{Usage, source_counts};
-use futures::future::try_join_all;
+use futures::future::{BoxFuture, try_join_all};
 
 use crate::admission::{Admission, Permit};
 use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
@@ -30,7 +31,7 @@ use crate::normalize::time::SenderTime;
 use crate::normalize::{Normalizer, Origin};
 use crate::options::{Ack, IngestOptions};
 use crate::returns::Undated;
-use crate::statements::{AddressLink, Refusal};
+use crate::statements::{AddressLink, OptOut, OwedCopies};
 
 /// The approximate size of the messages that are normalized without a pause: 64 at most.
 const STEP_BYTES: usize = 32 << 10;
@@ -45,10 +46,12 @@ pub(crate) struct NormalizedRequest {
     pub(crate) verdicts: Vec<Verdict>,
     /// Whether one of the messages comes from an export.
     pub(crate) has_recorded: bool,
-    /// The refusals that may have to be stated again.
-    pub(crate) refusals: Vec<Refusal>,
+    /// The opt-outs that may have to be stated again.
+    pub(crate) opt_outs: Vec<OptOut>,
     /// The addresses whose stored opt-outs the messages can take to a customer.
     pub(crate) links: Vec<AddressLink>,
+    /// The anchors of the exported messages that ask for the copies of their opt-outs.
+    pub(crate) addresses: Vec<IdentifierId>,
     /// The messages that count only if an erased person has returned.
     pub(crate) undated: Undated,
 }
@@ -62,13 +65,22 @@ struct Done {
     index: u64,
 }
 
+/// The preferences of a customer, as a lookup shows them to a caller. The response to a statement
+/// names those that it has replaced. The node provides this, so the write path renders no profile.
+pub type PreferenceLookup = Box<
+    dyn for<'a> Fn(&'a Caller, &'a ProfileKey) -> BoxFuture<'a, Result<Vec<PreferenceBody>, Error>>
+        + Send
+        + Sync,
+>;
+
 /// The write path of a node, with its queues and limits.
 pub struct Ingest {
     pub(crate) local: Arc<LocalReplica>,
     audit: Arc<Audit>,
     usage: Arc<Usage>,
     /// The reads that find the customers of statements.
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
+    pub(crate) look_up_preferences: PreferenceLookup,
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
     pub(crate) admission: Admission,
@@ -81,7 +93,8 @@ impl Ingest {
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
         usage: &Arc<Usage>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
+        look_up_preferences: PreferenceLookup,
     ) -> Result<Self, Error> {
         let metrics = Arc::new(Metrics::new(local.counters().registry())?);
         let messages_max = local.config().ingest.entry_messages_max;
@@ -90,7 +103,8 @@ impl Ingest {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
+            look_up_preferences,
             admission: Admission::new(local, usage, &gathers, &metrics),
             gathers,
             metrics,
@@ -100,13 +114,6 @@ impl Ingest {
     /// Replaces the rate limits of access keys.
     pub fn set_rates(&self, config: &IngestConfig) {
         self.admission.set_rates(config);
-    }
-
-    /// Whether the messages of a caller can get the mark of an import run. Those of a public key
-    /// cannot. An earlier program would show the mark, so it waits for every node.
-    pub fn marks_imports(&self, caller: &Caller) -> bool {
-        !caller.is_public()
-            && proposals::allowed(self.local.store()).is_ok_and(|allowed| allowed >= UNDO_COMMANDS)
     }
 
     /// Ingests messages, and returns a verdict for each.
@@ -139,19 +146,12 @@ impl Ingest {
     }
 
     /// Ingests the messages of a connector, whose vendor ids are identifiers.
-    ///
-    /// It is unavailable until every node knows vendor ids. Without them, messages would miss their
-    /// customers, and count again in a later retry.
     pub async fn ingest_connector(
         &self,
         caller: &Caller,
         messages: Vec<Result<Message, Rejection>>,
         options: &IngestOptions,
     ) -> Result<Report, Error> {
-        if self.local.workspace(caller.workspace)?.namespaces.vendor_ids().is_none() {
-            let message = "connectors need a newer version on every node: finish the upgrade";
-            return Err(Error::Unavailable { message: message.to_owned() });
-        }
         self.ingest_from(Origin::Connector, caller, Box::new(messages.into_iter()), options).await
     }
 
@@ -175,22 +175,16 @@ impl Ingest {
             email_in_properties: self.has_email_in_properties(&workspace.name),
             received: self.local.clock().of_receipt(),
             delivery: &delivery,
-            import_run: options.import_run.filter(|_| self.marks_imports(caller)),
+            import_run: options.import_run.filter(|_| !caller.is_public()),
             history_ms: self.local.config().experience.history_ms(),
-            rollup_version: rollups::version_of_new(self.local.store())?,
         };
-        let messages =
-            if normalizer.may_restore { self.with_trust(&workspace, messages) } else { messages };
         let mut request = self.normalize_all(&normalizer, messages, &mut permit).await?;
-        if origin != Origin::Connector {
-            self.drop_stored_contacts(&workspace, &mut request).await?;
-        }
         if !request.undated.is_empty() {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }
-        let refusals = std::mem::take(&mut request.refusals);
+        let opt_outs = std::mem::take(&mut request.opt_outs);
+        let addresses = std::mem::take(&mut request.addresses);
         let (mut report, links) = if normalizer.may_restore && request.has_recorded {
-            self.check_restored(&request.entries)?;
             // It is boxed to keep the future of other requests small.
             let restored =
                 Box::pin(self.commit(caller, &normalizer, request, &mut permit, options));
@@ -198,12 +192,10 @@ impl Ingest {
         } else {
             self.commit(caller, &normalizer, request, &mut permit, options).await?
         };
-        if !refusals.is_empty() {
-            Box::pin(self.pass_on(caller, &normalizer, refusals, &mut permit, &mut report)).await?;
-        }
-        if !links.is_empty() {
-            let kept = self.keep_refusals(caller, &normalizer, links, &mut permit, &mut report);
-            Box::pin(kept).await?;
+        let owed = OwedCopies { opt_outs, links, addresses };
+        if !owed.is_empty() {
+            Box::pin(self.copy_opt_outs(caller, &normalizer, owed, &mut permit, &mut report))
+                .await?;
         }
         Ok(report)
     }
@@ -263,7 +255,8 @@ impl Ingest {
             tracing::error!(%error, "cannot count the messages of a source");
         }
         permit.pace(deadline).await;
-        Ok((Report { verdicts, position }, links))
+        let marked = options.import_run.map(|_| normalizer.import_run.is_some());
+        Ok((Report { verdicts, position, marked }, links))
     }
 
     /// The entries of a new request, with the limits in force.
@@ -399,8 +392,9 @@ fn normalize(
         Ok(message) => with_consents(message),
         Err(rejection) => return rejection.into(),
     };
-    // An export has the copies of its refusals.
+    // An export has the copies of its opt-outs, unless its line says otherwise.
     let is_recorded = message.recorded.is_some();
+    let lacks_copies = message.recorded.as_ref().is_some_and(|recorded| recorded.lacks_copies);
     request.has_recorded |= is_recorded;
     if message.is_no_op() {
         let id = match &message.message_id {
@@ -416,14 +410,15 @@ fn normalize(
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {
-            if consents.has_refusal && !is_recorded {
+            if consents.has_opt_out && !is_recorded {
                 let interaction = &normalized.message.interaction;
-                request.refusals.extend(Refusal::of(normalizer.workspace, index, interaction));
+                request.opt_outs.extend(OptOut::of(normalizer.workspace, index, interaction));
             }
             if !is_recorded {
                 let (workspace, links) = (normalizer.workspace, &mut request.links);
                 AddressLink::add_all(workspace, index, &normalized.message, &consents, links);
             }
+            request.addresses.extend(lacks_copies.then_some(normalized.message.anchor));
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);
             verdict.notes = normalized.notes;

@@ -16,6 +16,7 @@
 //!   checked before the first one is taken.
 //! - A large request is normalized in steps, and other tasks run between them.
 
+mod accepted;
 mod admission;
 mod annotations;
 mod batcher;
@@ -23,18 +24,16 @@ mod error;
 pub mod expiry;
 mod firsts;
 mod ingest;
-mod legacy;
 mod metrics;
-mod named_contacts;
 mod normalize;
 mod options;
 mod returns;
 mod statements;
 mod things;
 
+pub use accepted::accepted_message;
 pub use annotations::Occasion;
 pub use batcher::gather::ingest;
-pub use ingest::{Ingest, Messages, stored_source};
-pub use legacy::SourceTrust;
+pub use ingest::{Ingest, Messages, PreferenceLookup, stored_source};
 pub use options::{Ack, Attempt, IngestOptions};
-pub use statements::{lasting_copies, stored_copies};
+pub use statements::{CopyCursor, StoredOptOut, lasting_copies};

@@ -31,11 +31,6 @@ pub(crate) struct Metrics {
 
 impl Metrics {
     pub(crate) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
-        let unused = IntCounter::new(
-            "acquaint_ingest_cohort_requests_total",
-            "Always 0; kept for existing dashboards.",
-        )?;
-        registered(registry, unused)?;
         Ok(Self {
             messages: registered(
                 registry,

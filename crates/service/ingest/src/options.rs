@@ -36,7 +36,7 @@ pub struct IngestOptions {
     pub ack: Ack,
     /// The name of the import that this request belongs to. By default the source is the key.
     pub source: Option<String>,
-    /// The run whose mark the messages get, if [`marks_imports`](crate::Ingest::marks_imports).
+    /// The run whose mark the messages get, unless their key is public.
     pub import_run: Option<ImportRun>,
     /// The call of the sender that this request belongs to.
     pub attempt: Attempt,

@@ -1,15 +1,15 @@
 //! Messages of unknown age that name an erased person, such as the rows of next week's list.
 //!
-//! They bring nobody back. Once another message has, they count again, so that no refusal of a
+//! They bring nobody back. Once another message has, they count again, so that no opt-out of a
 //! returned customer is lost.
 
 use std::collections::BTreeSet;
 
 use acquaint_access::Caller;
 use acquaint_api::tracking::{RejectReason, Rejection};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::Identifier;
-use acquaint_query::ReadContext;
 
 use crate::Ingest;
 use crate::ingest::NormalizedRequest;
@@ -31,7 +31,7 @@ impl Ingest {
         // Another node may have acknowledged the return.
         self.local.barrier().await?;
         let read = move |context: &ReadContext<'_>| unreturned(context, undated);
-        let rejected = self.query.read_for_write(caller, read).await?;
+        let rejected = self.reads.read_for_write(caller, read).await?;
         for entry in &mut request.entries {
             let mut indexes = entry.indexes.iter();
             let messages = &mut entry.batch.messages.messages;
@@ -39,7 +39,7 @@ impl Ingest {
             entry.indexes.retain(|index| !rejected.contains(index));
         }
         request.entries.retain(|entry| !entry.indexes.is_empty());
-        request.refusals.retain(|refusal| !rejected.contains(&refusal.index));
+        request.opt_outs.retain(|opt_out| !rejected.contains(&opt_out.index));
         for index in rejected {
             let verdict = &mut request.verdicts[index];
             let (message_id, detail) = (verdict.message_id.take(), DETAIL.to_owned());

@@ -1,13 +1,13 @@
 //! Messages that name nobody, and are stored under the id of an order, a ticket or the like.
 
-use acquaint_access::{Things, Workspace};
+use acquaint_access::Workspace;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifiers, Interaction};
 use acquaint_story::{is_name_of_thing, thing_of_step};
 
-/// The identifiers of a message before its thing is known. None if the cluster cannot store it.
+/// The identifiers of a message before its thing is known.
 pub(crate) fn provisional(workspace: &Workspace) -> Option<Identifiers> {
-    (workspace.things != Things::Unsupported).then(|| named(workspace, "thing/unknown"))?
+    named(workspace, "thing/unknown")
 }
 
 /// The identifiers of a step without a customer. None unless it has a thing.

@@ -11,7 +11,6 @@
 //! - Safeguards take the place of evidence before it goes, so nobody else gains anything.
 //! - A profile remains the fold of the stored interactions.
 //! - An undo uses the same revisions. Its caller drives it, and it needs no safeguards.
-//! - After an upgrade, one sweep gives stored refusals to the holders of their addresses.
 //!
 //! `docs/internals/erasure.md` gives the reasons.
 
@@ -20,7 +19,6 @@ mod gauges;
 mod imports;
 mod lifecycle;
 mod metrics;
-mod refusals;
 mod retention;
 mod reviser;
 mod rows;
@@ -30,6 +28,5 @@ mod scrub;
 pub use erasure::eraser::Eraser;
 pub use erasure::progress::ErasureTracker;
 pub use lifecycle::Lifecycle;
-pub use refusals::RefusalSweeper;
 pub use retention::sweeper::RetentionSweeper;
 pub use scrub::Scrubber;

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use acquaint_audit::Audit;
 use acquaint_backup::Backup;
+use acquaint_customer_view::{ReadContext, Reads};
 use acquaint_error::Error;
 use acquaint_experience::Segments;
 use acquaint_indexer::Search;
 use acquaint_priority::Priority;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::{Query, ReadContext};
 use acquaint_replica::LocalReplica;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{LifecycleCommand, RegistryCommand, RegistryOutcome};
@@ -22,7 +22,7 @@ use crate::metrics::Metrics;
 pub struct Lifecycle {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
     pub(crate) search: Arc<Search>,
     pub(crate) segments: Arc<Segments>,
     pub(crate) backup: Arc<Backup>,
@@ -40,7 +40,7 @@ impl Lifecycle {
     pub fn new(
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
         search: &Arc<Search>,
         segments: &Arc<Segments>,
         backup: &Arc<Backup>,
@@ -48,7 +48,7 @@ impl Lifecycle {
         Ok(Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
             search: Arc::clone(search),
             segments: Arc::clone(segments),
             backup: Arc::clone(backup),

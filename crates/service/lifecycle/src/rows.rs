@@ -3,10 +3,10 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Evidence, KeyId, Reader, RowKey, RowPrefix, RowValue, VertexRow};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_storage::codec::Stored;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::InteractionRow;

@@ -16,9 +16,9 @@ use acquaint_api::keys::customer_tokens::{
     CustomerTokenBody, CustomerTokenRequest,
 };
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::profile_key;
 use acquaint_error::Error;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_query::profile_key;
 use acquaint_storage::KeyDigest;
 use bincode::config::standard;
 use bincode::serde::{decode_from_slice, encode_to_vec};
@@ -98,8 +98,8 @@ impl Node {
         // An unknown purpose, or one of several that is not named, would fail each read.
         Disclosure::to(&holder, &workspace)?;
         let key = profile_key(&grant.customer)?;
-        self.query
-            .read(&holder, Action::CreateCustomerToken, move |_, context| context.vertex(&key))
+        self.reads
+            .read(&holder, Action::CreateCustomerToken, move |context| context.vertex(&key))
             .await?;
         let mut body = CustomerTokenBody::default();
         (body.id, body.token) =

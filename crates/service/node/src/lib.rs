@@ -39,13 +39,13 @@ pub use acquaint_config as config;
 pub use acquaint_config::Config;
 pub use acquaint_connector as connector;
 pub use acquaint_consensus::NodeId;
+pub use acquaint_customer_view::TimelineOptions;
 pub use acquaint_error::Error;
 pub use acquaint_ingest::{Ack, Attempt, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions, parsed,
-    profile_api,
+    AuditFilters, LookupOptions, RecallOptions, StoryPart, parsed, profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use admin::admission::{AdmittedNode, checked as checked_admission};
@@ -54,6 +54,7 @@ pub use node::Node;
 pub use open_files::OpenFiles;
 pub use startup::bootstrap::UnjoinedNode;
 pub use startup::error::StartupError;
+pub use startup::follow_file::configured_keys;
 pub use use_cases::{
     Authorized, Chunks, ClusterAccess, ConnectorAccess, Delivered, DeliveryError, NOT_READY,
     NodeService, Reached, Read, scopes,

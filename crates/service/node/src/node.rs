@@ -16,16 +16,18 @@ use acquaint_annotation::Annotations;
 use acquaint_api::cluster::WorkersBody;
 use acquaint_audit::Audit;
 use acquaint_backup::Backup;
+use acquaint_changes::Changes;
 use acquaint_config::{Config, Reloads};
 use acquaint_consensus::TokioRuntime;
+use acquaint_customer_view::Reads;
 use acquaint_duplicates::Duplicates;
 use acquaint_error::Error;
 use acquaint_experience::Segments;
 use acquaint_indexer::Search;
-use acquaint_ingest::Ingest;
+use acquaint_ingest::{Ingest, PreferenceLookup};
 use acquaint_lifecycle::Lifecycle;
 use acquaint_oauth::Issuer;
-use acquaint_query::Query;
+use acquaint_query::{LookupOptions, Query};
 use acquaint_replica::{LocalReplica, Replica, RunningWorker, Worker, registered};
 use acquaint_reports::Reports;
 use acquaint_storage::row::NodeRow;
@@ -56,8 +58,12 @@ pub struct Node {
     pub usage: Arc<Usage>,
     /// The write path.
     pub ingest: Arc<Ingest>,
-    /// The reads.
+    /// The threads of all reads.
+    pub reads: Arc<Reads>,
+    /// The reads of single customers.
     pub query: Arc<Query>,
+    /// The feed of changes.
+    pub changes: Arc<Changes>,
     /// The reports and exports.
     pub reports: Arc<Reports>,
     /// The search and its index.
@@ -120,13 +126,16 @@ impl Node {
         local.workspaces().trust_pages_of(trusting)?;
         let audit = Arc::new(Audit::new(&local)?);
         let usage = Arc::new(Usage::new(&local)?);
-        let query = Arc::new(Query::new(&local, &audit, &usage)?);
-        let reports = Arc::new(Reports::new(&local, &audit, &usage, &query));
-        let ingest = Arc::new(Ingest::new(&local, &audit, &usage, &query)?);
-        let search = Arc::new(Search::open(&local, &audit, &usage, &query)?);
-        let segments = Arc::new(Segments::new(&local, &audit, &usage, &query)?);
+        let reads = Arc::new(Reads::start(&local, &audit)?);
+        let query = Arc::new(Query::new(&local, &audit, &usage, &reads)?);
+        let changes = Arc::new(Changes::new(&local, &audit, &reads));
+        let reports = Arc::new(Reports::new(&local, &audit, &usage, &reads));
+        let ingest =
+            Arc::new(Ingest::new(&local, &audit, &usage, &reads, preference_lookup(&query))?);
+        let search = Arc::new(Search::open(&local, &audit, &usage, &reads)?);
+        let segments = Arc::new(Segments::new(&local, &audit, &usage, &reads)?);
         let backup = Arc::new(Backup::open(&local)?);
-        let lifecycle = Lifecycle::new(&local, &audit, &query, &search, &segments, &backup)?;
+        let lifecycle = Lifecycle::new(&local, &audit, &reads, &search, &segments, &backup)?;
         let reload_failed = IntGauge::new(
             "acquaint_config_reload_failed",
             "1 if the last reload found an invalid configuration, else 0.",
@@ -137,9 +146,9 @@ impl Node {
         );
         let member_info = IntGaugeVec::new(member_info, &["node", "name"])?;
         Ok(Self {
-            annotations: Arc::new(Annotations::new(&local, &audit, &query, &ingest)?),
-            duplicates: Arc::new(Duplicates::new(&local, &usage, &query, &search)?),
-            webhooks: Arc::new(Webhooks::new(&local, &audit, &query, &segments)?),
+            annotations: Arc::new(Annotations::new(&local, &audit, &reads, &ingest)?),
+            duplicates: Arc::new(Duplicates::new(&local, &usage, &reads, &search)?),
+            webhooks: Arc::new(Webhooks::new(&local, &audit, &changes, &segments)?),
             lifecycle: Arc::new(lifecycle),
             connectors: Connectors::new(&local.config(), local.counters().registry())?,
             reload_failed: registered(local.counters().registry(), reload_failed)?,
@@ -149,7 +158,9 @@ impl Node {
             usage,
             ingest,
             reports,
+            reads,
             query,
+            changes,
             search,
             segments,
             backup,
@@ -239,4 +250,17 @@ fn capacity_bytes(config: &Config) -> Result<u64, Error> {
         ))
     })?;
     Ok(disk.f_blocks.saturating_mul(disk.f_frsize))
+}
+
+/// The lookup by which a statement finds the preferences that it replaces.
+fn preference_lookup(query: &Arc<Query>) -> PreferenceLookup {
+    let query = Arc::clone(query);
+    Box::new(move |caller, key| {
+        let query = Arc::clone(&query);
+        Box::pin(async move {
+            let options = LookupOptions::new(Some(["preferences", "consents"]), false, 0)?;
+            let profile = query.lookup_body(caller, key, &options).await?;
+            Ok(profile.preferences.unwrap_or_default())
+        })
+    })
 }

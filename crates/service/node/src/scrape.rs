@@ -59,6 +59,7 @@ impl Node {
         metrics.store_damaged.set(self.local.store().damage().is_some().into());
         self.segments.read_metrics();
         self.lifecycle.read_metrics();
+        self.reads.read_metrics();
         self.query.read_metrics();
         self.audit.read_metrics();
         metrics.outbox_limit_rows.set(signed(self.local.config().ingest.outbox_rows_max));

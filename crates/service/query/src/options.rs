@@ -8,16 +8,14 @@ use acquaint_api::audit::AuditQuery;
 use acquaint_api::experience::{COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD};
 use acquaint_api::limits::{
     LOOKUP_INTERACTIONS_MAX, LOOKUP_KEYS_MAX, LOOKUP_SCOPE_BYTES_MAX, PROFILE_INTERACTIONS_MAX,
-    TIMELINE_PAGE_DEFAULT, TIMELINE_PAGE_MAX,
 };
-use acquaint_api::profiles::{LookupRequest, ProfileQuery, Section, TimelineQuery};
+use acquaint_api::profiles::{LookupRequest, ProfileQuery, Section};
 use acquaint_api::story::STORY_FIELD;
-use acquaint_api::{ErrorCode, PageToken, ProfileKey};
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{profile_key, time};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_profile::rollup::Parts;
-
-use crate::render::event_names::EventNames;
 
 /// Options of a lookup.
 #[derive(Clone, Debug, Default, Hash)]
@@ -110,34 +108,6 @@ impl LookupOptions {
     /// Whether a section is requested.
     pub(crate) fn has(&self, section: Section) -> bool {
         self.sections.as_ref().is_none_or(|sections| sections.contains(&section))
-    }
-}
-
-/// The filters of a timeline.
-#[derive(Clone, Debug, Default)]
-pub struct TimelineOptions {
-    /// The only channel.
-    pub channel: Option<String>,
-    /// The only event.
-    pub event: Option<String>,
-    /// The earliest time.
-    pub from: Option<Timestamp>,
-    /// The end of the period, exclusive.
-    pub to: Option<Timestamp>,
-    /// The maximum number of interactions.
-    pub limit: usize,
-    /// The end of the previous page.
-    pub page: Option<PageToken>,
-    /// The names of events, if other interactions are left out.
-    pub events: Option<EventNames>,
-    /// Whether the order is reversed.
-    pub is_earliest_first: bool,
-}
-
-impl TimelineOptions {
-    /// Whether a time is in the period.
-    pub(crate) fn covers(&self, time: Timestamp) -> bool {
-        self.from.is_none_or(|from| from <= time) && self.to.is_none_or(|to| time < to)
     }
 }
 
@@ -268,23 +238,6 @@ impl TryFrom<&ProfileQuery> for LookupOptions {
     }
 }
 
-impl TryFrom<&TimelineQuery> for TimelineOptions {
-    type Error = Error;
-
-    fn try_from(query: &TimelineQuery) -> Result<Self, Error> {
-        Ok(Self {
-            // Channels are stored in lower case.
-            channel: query.channel.as_ref().map(|channel| channel.to_lowercase()),
-            event: query.event.clone(),
-            from: time("from", query.from.as_deref())?,
-            to: time("to", query.to.as_deref())?,
-            limit: page_size(query.limit, TIMELINE_PAGE_DEFAULT, TIMELINE_PAGE_MAX)?,
-            page: query.page,
-            ..Self::default()
-        })
-    }
-}
-
 impl TryFrom<&AuditQuery> for AuditFilters {
     type Error = Error;
 
@@ -306,40 +259,4 @@ impl TryFrom<&AuditQuery> for AuditFilters {
             to: time("to", query.to.as_deref())?,
         })
     }
-}
-
-/// Refuses the token of a page with another digest of its filters.
-pub(crate) fn check_page(page: Option<PageToken>, digest: u32) -> Result<(), Error> {
-    if page.is_some_and(|page| page.query != digest) {
-        let message = "the page token belongs to other filters: repeat the request without `page`";
-        return Err(Error::refused(ErrorCode::InvalidToken, message));
-    }
-    Ok(())
-}
-
-/// Validates the `limit` of a request for a page.
-pub fn page_size(limit: Option<usize>, default: usize, max: usize) -> Result<usize, Error> {
-    match limit.unwrap_or(default) {
-        limit if (1..=max).contains(&limit) => Ok(limit),
-        _ => {
-            let message = format!("`limit` must be between 1 and {max}");
-            Err(Error::refused(ErrorCode::InvalidRequest, message))
-        }
-    }
-}
-
-pub(crate) fn time(name: &str, text: Option<&str>) -> Result<Option<Timestamp>, Error> {
-    text.map(|text| parse_time(name, text)).transpose()
-}
-
-pub(crate) fn parse_time(name: &str, text: &str) -> Result<Timestamp, Error> {
-    Timestamp::parse_rfc3339(text)
-        .map_err(|error| Error::refused(ErrorCode::InvalidRequest, format!("`{name}`: {error}")))
-}
-
-/// Parses the key of a customer.
-pub fn profile_key(text: &str) -> Result<ProfileKey, Error> {
-    text.parse().map_err(|error: acquaint_api::ProfileKeyError| {
-        Error::refused(ErrorCode::InvalidKey, error.to_string())
-    })
 }

@@ -1,4 +1,4 @@
-//! Parses responses for readers within the node, where a lookup has not made their types.
+//! Parses responses for readers within the node.
 //!
 //! - The types of the API hold values as trees, which can take a hundred times their text. The
 //!   trees of a response have half of `read.bytes_max`.
@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 
 use acquaint_api::profiles::LookupBody;
 use acquaint_api::tracking::json::parsed_bytes;
+use acquaint_customer_view::unwritten;
 use acquaint_error::Error;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 
 use crate::Query;
-use crate::render::unwritten;
 
 /// The sections with values that senders have written.
 const SECTIONS: [&str; 5] = ["traits", "preferences", "groups", "computed", "interactions"];

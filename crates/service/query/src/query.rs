@@ -1,56 +1,52 @@
 //! The entry points of reads.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
 use acquaint_api::profiles::{
-    ClaimedProfileBody, ExplanationBody, GraphBody, IdentifiersBody, Section, TimelinePage,
+    ExplanationBody, GraphBody, IdentifiersBody, ProfileBody, Section, TimelinePage,
 };
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_audit::Audit;
+use acquaint_customer_view::{
+    ReadContext, Reads, TimelineOptions, check_page, profile_id, timeline,
+};
 use acquaint_error::Error;
 use acquaint_priority::note_lookup;
-use acquaint_profile::WorkspaceId;
 use acquaint_replica::{LocalReplica, signed, test_delays};
 use acquaint_usage::Usage;
 use bytes::Bytes;
-use serde_json::Value;
 
-use crate::context::ReadContext;
 use crate::explain::{self, graph};
 use crate::lookup::answer_cache::AnswerCache;
 use crate::lookup::{Form, Rendered};
 use crate::metrics::Metrics;
-use crate::options::{LookupOptions, TimelineOptions, check_page};
-use crate::threads::any_read;
-use crate::threads::disk_gate::DiskGate;
-use crate::threads::pool::ReadPool;
-use crate::{lookup, parsed, render, timeline};
+use crate::options::LookupOptions;
+use crate::{lookup, parsed, render, timeline_page};
 
 /// The longest page of a timeline that is tried on the thread of its request. A longer one would
 /// mostly be read twice.
 const INLINE_INTERACTIONS_MAX: usize = 100;
 
-/// The reads of a node, with their cache and their threads.
+/// The reads of single customers on a node, with the cache of their responses.
 pub struct Query {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
     pub(crate) usage: Arc<Usage>,
+    pub(crate) reads: Arc<Reads>,
     /// The cache of lookup responses.
     answers: AnswerCache,
-    /// The threads for large reads.
-    reads: ReadPool,
-    pub(crate) disk_gate: DiskGate,
     pub(crate) metrics: Metrics,
 }
 
 impl Query {
-    /// Starts the threads for large reads.
+    /// Begins with an empty cache.
     pub fn new(
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
         usage: &Arc<Usage>,
+        reads: &Arc<Reads>,
     ) -> Result<Self, Error> {
         let config = local.config();
         Ok(Self {
@@ -58,29 +54,19 @@ impl Query {
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
             answers: AnswerCache::new(config.answers_bytes_max),
-            reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
-            disk_gate: DiskGate::default(),
+            reads: Arc::clone(reads),
             metrics: Metrics::new(local.counters().registry())?,
         })
     }
 
     /// Sets the gauges.
     pub fn read_metrics(&self) {
-        self.metrics.reads_waiting.set(signed(self.reads().waiting()));
         self.metrics.answer_cache_bytes.set(signed(self.answers.bytes()));
     }
 
     /// The cache of responses.
     pub fn answers(&self) -> &AnswerCache {
         &self.answers
-    }
-
-    /// The threads for large reads.
-    pub fn reads(&self) -> &ReadPool {
-        if self.local.store().has_remote() {
-            self.reads.widen();
-        }
-        &self.reads
     }
 
     /// The customer with this key, as the JSON of a
@@ -100,7 +86,7 @@ impl Query {
         caller: &Caller,
         key: &ProfileKey,
         options: &LookupOptions,
-    ) -> Result<ClaimedProfileBody, Error> {
+    ) -> Result<ProfileBody, Error> {
         let form = Form::Typed { bytes_max: self.local.config().read.bytes_max };
         match self.lookup_in(form, caller, key, options).await? {
             Rendered::Typed(body) => Ok(Arc::unwrap_or_clone(body)),
@@ -145,18 +131,9 @@ impl Query {
             purposes: Arc::default(),
             ..caller.clone()
         };
-        let (namespace, value) = ("user_id".to_owned(), user_id.to_owned());
+        let namespace = "user_id".to_owned();
+        let value = user_id.to_owned();
         self.lookup(&reader, &ProfileKey::Identifier { namespace, value }, options).await
-    }
-
-    /// The preferences of customers who have none, from the configuration.
-    pub fn default_preferences(&self, workspace: WorkspaceId) -> BTreeMap<String, Value> {
-        let Some(workspace) = self.local.workspaces().get(workspace) else {
-            return BTreeMap::new();
-        };
-        let config = self.local.config();
-        let configured = config.workspaces.iter().find(|one| one.name == workspace.name);
-        configured.map(|one| one.default_preferences.clone()).unwrap_or_default()
     }
 
     async fn look_up(
@@ -183,19 +160,19 @@ impl Query {
             return Ok(rendered);
         }
         self.metrics.answer_cache_misses.inc();
-        let read = |_: &Query, context: &ReadContext<'_>| {
-            lookup::in_form(context, kept, key, options, form)
-        };
-        if let Some(rendered) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
+        let read = |context: &ReadContext<'_>| lookup::in_form(context, kept, key, options, form);
+        if let Some(rendered) =
+            self.reads.read_inline(caller, workspace, disclosure, &trail, read)?
+        {
             return Ok(rendered);
         }
-        let (key, options) = (key.clone(), options.clone());
-        let read = move |query: &Query, context: &ReadContext<'_>| {
+        let key = key.clone();
+        let options = options.clone();
+        let query = Arc::clone(self);
+        let read = move |context: &ReadContext<'_>| {
             lookup::in_form(context, query.answers(), &key, &options, form)
         };
-        self.read_in_pool(caller, self.local.config().read.bytes_max, trail, any_read(read))
-            .await?
-            .take()
+        self.reads.read_in_pool(caller, trail, read).await
     }
 
     /// The customers with these keys in the same order, all from one view, as the JSON of a
@@ -207,10 +184,12 @@ impl Query {
         options: LookupOptions,
     ) -> Result<Bytes, Error> {
         self.usage.check_lookups(caller, keys.len())?;
-        self.read(caller, Action::ReadProfiles, move |query, context| {
-            lookup::many(context, query.answers(), &keys, &options)
-        })
-        .await
+        let query = Arc::clone(self);
+        self.reads
+            .read(caller, Action::ReadProfiles, move |context| {
+                lookup::many(context, query.answers(), &keys, &options)
+            })
+            .await
     }
 
     /// A page of a customer's interactions, latest first.
@@ -238,7 +217,7 @@ impl Query {
         caller: &Caller,
         key: ProfileKey,
         options: TimelineOptions,
-        weight: timeline::Weight,
+        weight: timeline_page::Weight,
     ) -> Result<Bytes, Error> {
         check_page(options.page, timeline::question(&options))?;
         let workspace = self.local.workspace(caller.workspace)?;
@@ -253,22 +232,21 @@ impl Query {
         workspace: &Workspace,
         key: ProfileKey,
         options: TimelineOptions,
-        weight: timeline::Weight,
+        weight: timeline_page::Weight,
         trail: Option<Trail>,
     ) -> Result<Bytes, Error> {
         let is_short = options.limit <= INLINE_INTERACTIONS_MAX;
-        let read = move |_: &Query, context: &ReadContext<'_>| {
-            timeline::json(context, &key, &options, weight)
-        };
+        let read =
+            move |context: &ReadContext<'_>| timeline_page::json(context, &key, &options, weight);
         if is_short {
             let disclosure = Disclosure::to(caller, workspace)?;
-            if let Some(page) = self.read_inline(caller, workspace, disclosure, &trail, &read)? {
+            if let Some(page) =
+                self.reads.read_inline(caller, workspace, disclosure, &trail, &read)?
+            {
                 return Ok(page);
             }
         }
-        self.read_in_pool(caller, self.local.config().read.bytes_max, trail, any_read(read))
-            .await?
-            .take()
+        self.reads.read_in_pool(caller, trail, read).await
     }
 
     /// All identifiers of a customer.
@@ -278,20 +256,21 @@ impl Query {
         key: ProfileKey,
     ) -> Result<IdentifiersBody, Error> {
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadIdentifiers, move |_, context| {
-            let view = context.profile(&key)?;
-            context.extent(&view)?;
-            let disclosed = context.disclosed(&view)?;
-            context.count_json(IdentifiersBody {
-                id: render::profile_id(view.canonical),
-                identifiers: render::identifiers(context, &disclosed, &view),
-                withheld: disclosed.withheld(|section| section == Section::Identifiers, false),
-                pending: view.pending,
-                own_messages_only: context.is_own_only(&view),
-                claims: context.claim_ids(&view),
+        self.reads
+            .read(caller, Action::ReadIdentifiers, move |context| {
+                let view = context.profile(&key)?;
+                context.extent(&view)?;
+                let disclosed = context.disclosed(&view)?;
+                context.count_json(IdentifiersBody {
+                    id: profile_id(view.canonical),
+                    identifiers: render::identifiers(context, &disclosed, &view),
+                    withheld: disclosed.withheld(|section| section == Section::Identifiers, false),
+                    pending: view.pending,
+                    own_messages_only: context.is_own_only(&view),
+                    claims: context.claim_ids(&view),
+                })
             })
-        })
-        .await
+            .await
     }
 
     /// The identity graph of a customer: accepted and refused links.
@@ -301,11 +280,11 @@ impl Query {
         key: ProfileKey,
     ) -> Result<GraphBody, Error> {
         self.usage.check_lookups(caller, 1)?;
-        let read = move |_: &Query, context: &ReadContext<'_>| {
+        let read = move |context: &ReadContext<'_>| {
             context.disclosure.refuse_demand("the graph")?;
             context.count_json(graph::graph(context, &key)?)
         };
-        self.read(caller, Action::ReadGraph, read).await
+        self.reads.read(caller, Action::ReadGraph, read).await
     }
 
     /// Explains why two identifiers do, or do not, belong to one customer.
@@ -316,10 +295,11 @@ impl Query {
         b: ProfileKey,
     ) -> Result<ExplanationBody, Error> {
         self.usage.check_lookups(caller, 2)?;
-        self.read(caller, Action::ExplainIdentity, move |_, context| {
-            context.disclosure.refuse_demand("an explanation")?;
-            context.count_json(explain::explain(context, &a, &b)?)
-        })
-        .await
+        self.reads
+            .read(caller, Action::ExplainIdentity, move |context| {
+                context.disclosure.refuse_demand("an explanation")?;
+                context.count_json(explain::explain(context, &a, &b)?)
+            })
+            .await
     }
 }

@@ -13,10 +13,10 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::audit::AuditLine;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
 use acquaint_query::AuditFilters;
-use acquaint_query::ReadContext;
 use acquaint_storage::row::{ALL_CUSTOMERS, AuditRow};
 use acquaint_storage::{AuditClass, Key, KeyRange, Order, Read};
 

@@ -2,10 +2,10 @@
 
 use acquaint_api::limits::FACTS_MAX;
 use acquaint_api::profiles::{FactBody, FactStatement, FactsBody, RevocationBody};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, FactRow, Statement};
 use acquaint_profile::Timestamp;
-use acquaint_query::ReadContext;
 use acquaint_storage::row::RevokedScope;
 
 /// Rows that one list reads. Undone facts keep their rows.
@@ -15,10 +15,10 @@ const ROWS_MAX: usize = 10 * FACTS_MAX;
 const PAGE_ROWS: usize = 500;
 
 /// The facts in force, in the order in which they were added. `progress` gives the effect of a
-/// revocation by the text of its scope.
+/// revocation by its scope.
 pub(crate) fn list(
     context: &ReadContext<'_>,
-    progress: impl Fn(&str) -> Result<RevocationBody, Error>,
+    progress: impl Fn(&RevokedScope) -> Result<RevocationBody, Error>,
 ) -> Result<FactsBody, Error> {
     context.disclosure().require_links("operator facts")?;
     let mut list = FactsBody { facts: Vec::new(), truncated: false };
@@ -33,7 +33,8 @@ pub(crate) fn list(
             }
             let Some(mut fact) = body(context, row)? else { continue };
             if let Statement::RevokeStatements(scope) = &row.fact.statement {
-                fact.statement = revocation(&scope.0, Some(progress(&scope.0)?));
+                fact.statement =
+                    revocation(&scope.0, Some(progress(&RevokedScope::parse(&scope.0))?));
             }
             list.facts.push(fact);
         }
@@ -79,11 +80,9 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<Fa
 /// The statement of a fact that takes back what the text of a [`RevokedScope`] names.
 pub fn revocation(scope: &str, effect: Option<RevocationBody>) -> FactStatement {
     match RevokedScope::parse(scope) {
-        RevokedScope::Statements(source) => {
-            FactStatement::RevokeStatements { source: source.to_owned(), effect }
-        }
+        RevokedScope::Statements(source) => FactStatement::RevokeStatements { source, effect },
         RevokedScope::OptOuts { source, from, to } => FactStatement::RevokeOptOuts {
-            source: source.to_owned(),
+            source,
             from: from.to_string(),
             to: Some(to.to_string()),
             effect,

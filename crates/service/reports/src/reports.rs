@@ -7,8 +7,9 @@ use acquaint_access::{Action, Caller, Disclosure, Operation, now};
 use acquaint_api::profiles::{DoctorBody, FactsBody};
 use acquaint_api::tracking::SourcesBody;
 use acquaint_audit::Audit;
+use acquaint_customer_view::{ReadContext, Reads};
 use acquaint_error::Error;
-use acquaint_query::{AuditFilters, Query, ReadContext};
+use acquaint_query::AuditFilters;
 use acquaint_replica::LocalReplica;
 use acquaint_usage::Usage;
 use bytes::Bytes;
@@ -26,7 +27,7 @@ pub struct Reports {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
     pub(crate) usage: Arc<Usage>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
 }
 
 impl Reports {
@@ -35,21 +36,21 @@ impl Reports {
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
         usage: &Arc<Usage>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
     ) -> Self {
         Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
         }
     }
 
     /// The sources of the workspace, with the messages that all nodes have counted.
     pub async fn list_sources(self: &Arc<Self>, caller: &Caller) -> Result<SourcesBody, Error> {
         let reports = Arc::clone(self);
-        self.query
-            .read(caller, Action::ListSources, move |_, context| {
+        self.reads
+            .read(caller, Action::ListSources, move |context| {
                 context.count_json(sources::list(&reports, context)?)
             })
             .await
@@ -58,10 +59,9 @@ impl Reports {
     /// The facts of the workspace, in the order in which they were added.
     pub async fn list_facts(self: &Arc<Self>, caller: &Caller) -> Result<FactsBody, Error> {
         let local = Arc::clone(&self.local);
-        self.query
-            .read(caller, Action::ListFacts, move |_, context| {
-                let progress =
-                    |scope: &str| local.replica().revocation(context.workspace.id, scope);
+        self.reads
+            .read(caller, Action::ListFacts, move |context| {
+                let progress = |scope: &_| local.replica().revocation(context.workspace.id, scope);
                 context.count_json(facts::list(context, progress)?)
             })
             .await
@@ -70,9 +70,8 @@ impl Reports {
     /// The problems of senders and identifiers that keep customers apart.
     pub async fn examine_identity(self: &Arc<Self>, caller: &Caller) -> Result<DoctorBody, Error> {
         let reports = Arc::clone(self);
-        let examine =
-            move |_: &Query, context: &ReadContext<'_>| doctor::examine(&reports, context, now());
-        self.query.read_within(caller, Action::ExamineIdentity, doctor::BYTES_MAX, examine).await
+        let examine = move |context: &ReadContext<'_>| doctor::examine(&reports, context, now());
+        self.reads.read_within(caller, Action::ExamineIdentity, doctor::BYTES_MAX, examine).await
     }
 
     /// All data of the workspace as NDJSON in canonical order, in chunks of whole lines. The

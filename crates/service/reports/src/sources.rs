@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 
 use acquaint_access::now;
 use acquaint_api::tracking::{RemarkBody, SampleBody, SourceBody, SourcesBody};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::Trust;
-use acquaint_query::ReadContext;
 use acquaint_storage::command::NODES_MAX;
 use acquaint_storage::row::{AccessRight, RemarkRow, SourceRow, SourceSample, SourceTotals};
 use acquaint_storage::{Key, KeyRange, Order, Read};
@@ -77,6 +77,7 @@ pub(crate) fn list(reports: &Reports, context: &ReadContext<'_>) -> Result<Sourc
     Ok(SourcesBody {
         sources: sources.into_values().take(SOURCES_MAX).collect(),
         truncated: truncated || is_long,
+        left_out: Vec::new(),
     })
 }
 

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::{Caller, Disclosure, Operation};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_priority::Priority;
-use acquaint_query::ReadContext;
 use bytes::Bytes;
 use tokio::sync::mpsc::{Receiver, channel};
 use tokio::sync::oneshot;

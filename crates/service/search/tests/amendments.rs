@@ -177,7 +177,7 @@ fn lines_after_the_commit_are_ignored_and_damage_before_it_is_noticed() {
 
     let damaged = std::fs::read_to_string(&journal).unwrap().replace(",3,", ",7,");
     std::fs::write(&journal, damaged).unwrap();
-    assert!(open(directory.path(), 9).is_outdated(), "it must be built again");
+    assert!(open(directory.path(), 9).cursor().is_none(), "it must be built again");
 }
 
 #[test]

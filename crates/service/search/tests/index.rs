@@ -56,14 +56,14 @@ fn an_index_serves_when_it_is_complete() {
         let names = NameRules::standard();
         index.searcher(WORKSPACE, Visibility::everything(), names).map(drop)
     };
-    assert!(index.is_outdated() && index.cursor().is_none() && index.build_cursor().is_none());
+    assert!(index.cursor().is_none() && index.build_cursor().is_none());
     assert!(matches!(searcher(), Err(Error::Building)));
 
     index.begin_build(Vec::new()).unwrap();
     index.update_build(update(vec![document(1, "Anna")], b"half")).unwrap();
     assert!(matches!(searcher(), Err(Error::Building)));
     index.finish_build(update(vec![document(2, "Bruno")], b"whole")).unwrap();
-    assert!(!index.is_outdated());
+    assert!(index.cursor().is_some());
     assert_eq!(index.cursor().unwrap(), b"whole");
     assert_eq!(names(&index, ""), ["Bruno", "Anna"]);
     assert_eq!(index.size().profiles, 2);
@@ -170,7 +170,7 @@ fn a_damaged_index_is_built_again() {
     drop(index);
     std::fs::write(directory.path().join("1/meta.json"), "{").unwrap();
     let index = open(directory.path());
-    assert!(index.is_outdated() && index.cursor().is_none());
+    assert!(index.cursor().is_none());
     index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna")], b"1")).unwrap();
     assert_eq!(names(&index, "anna"), ["Anna"]);
@@ -240,7 +240,7 @@ fn damage_of_an_open_index_is_found_before_a_read() {
         assert_eq!(count(&index).unwrap(), 8, "a new time alone is no damage");
         damage(&file_with(directory.path(), end), how);
         assert!(matches!(count(&index), Err(Error::Damaged)), "{end}");
-        assert!(index.discard_damaged() && index.is_outdated());
+        assert!(index.discard_damaged() && index.cursor().is_none());
         build_with_every_file(&index);
         assert_eq!(count(&index).unwrap(), 8);
     }

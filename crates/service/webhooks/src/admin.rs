@@ -3,9 +3,8 @@
 use acquaint_access::{Action, Caller, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::changes::{
-    DeadLetterBody, DeadLettersBody, WebhookBody, WebhookSecretBody, WebhooksBody,
+    DeadLetterBody, DeadLettersBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
 };
-use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::limits::{WEBHOOK_DEAD_LETTERS_MAX, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX};
 use acquaint_error::Error;
@@ -42,10 +41,10 @@ impl Webhooks {
     }
 
     /// Creates a webhook. It receives the changes from now on, or the triggers of its segments.
-    pub async fn subscribe_webhook(
+    pub async fn create_webhook(
         &self,
         caller: &Caller,
-        request: &SubscriptionRequest,
+        request: &NewWebhookBody,
     ) -> Result<WebhookSecretBody, Error> {
         let subscription = SubscriptionRow(request.segments.iter().cloned().collect());
         let (workspace, has_segments) = (caller.workspace, !subscription.0.is_empty());

@@ -8,8 +8,8 @@ use acquaint_access::{Action, Caller, now};
 use acquaint_api::changes::{DeliveriesBody, DeliveryBody};
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{delivery_of, proposals};
-use acquaint_storage::command::{Command, DeliveryChange, RegistryCommand};
+use acquaint_replica::delivery_of;
+use acquaint_storage::command::{DeliveryChange, RegistryCommand};
 use acquaint_storage::row::{AttemptsRow, DeliveryRow, WebhookAttempt, WebhookRow};
 use acquaint_storage::{Key, Read};
 use serde::Deserialize;
@@ -86,24 +86,22 @@ impl Webhooks {
     }
 
     pub(crate) async fn record(&self, workspace: WorkspaceId, id: u64, attempt: WebhookAttempt) {
-        if let Err(error) = self.try_change(workspace, id, DeliveryChange::Record(attempt)).await {
+        if let Err(error) =
+            self.change_delivery(workspace, id, DeliveryChange::Record(attempt)).await
+        {
             tracing::warn!(webhook = id, %error, "cannot record an attempt of a webhook");
         }
     }
 
-    /// Proposes a change. Returns false while a node of the cluster could not apply it.
-    pub(crate) async fn try_change(
+    /// Proposes a change of the deliveries to a webhook.
+    pub(crate) async fn change_delivery(
         &self,
         workspace: WorkspaceId,
         id: u64,
         change: DeliveryChange,
-    ) -> Result<bool, Error> {
-        let command = RegistryCommand::ChangeDelivery { workspace, id, change };
-        let is_allowed = command.since() <= proposals::allowed(self.local.store())?;
-        if is_allowed {
-            self.local.register(command).await?;
-        }
-        Ok(is_allowed)
+    ) -> Result<(), Error> {
+        self.local.register(RegistryCommand::ChangeDelivery { workspace, id, change }).await?;
+        Ok(())
     }
 
     pub(crate) fn count(&self, result: &str) {

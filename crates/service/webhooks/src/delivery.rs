@@ -23,11 +23,12 @@ use std::time::Duration;
 use acquaint_access::{Disclosure, now};
 use acquaint_api::changes::{ChangeBody, ChangeCause, ChangesBody};
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, WEBHOOK_DEAD_LETTERS_MAX, WEBHOOKS_MAX};
+use acquaint_changes::ChangesPage;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience::{Attempt, NextMessage};
 use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::{ChangesPage, ReadContext, changes};
 use acquaint_replica::{Progress, WORKSPACES_MAX, Worker, delivery_of};
 use acquaint_storage::command::{DeliveryChange, RegistryCommand, RegistryOutcome, WebhookReport};
 use acquaint_storage::row::{
@@ -129,8 +130,6 @@ struct Delivery {
     id: u64,
     /// The failed attempts since the last success.
     attempts: u32,
-    /// The message that is not in the registry yet, with the progress at which it begins.
-    unrecorded: Option<(FeedCursor, PendingMessage)>,
     /// The time of the last recorded progress.
     recorded: Instant,
 }
@@ -159,7 +158,7 @@ struct Event<'a> {
 impl Delivery {
     fn new(webhooks: &Arc<Webhooks>, (workspace, id): WebhookId) -> Self {
         let webhooks = Arc::downgrade(webhooks);
-        Self { webhooks, workspace, id, attempts: 0, unrecorded: None, recorded: Instant::now() }
+        Self { webhooks, workspace, id, attempts: 0, recorded: Instant::now() }
     }
 
     async fn run(mut self) {
@@ -197,24 +196,11 @@ impl Delivery {
         if let Some((number, letter)) = self.next_replay(webhooks, &webhook)? {
             return self.replay(webhooks, &webhook, &state, number, letter).await;
         }
-        self.unrecorded.take_if(|(after, _)| *after != webhook.sent);
-        let PendingMessage { id, body, end } = match (state.pending.take(), self.unrecorded.clone())
-        {
-            (Some(message), _) => message,
-            (None, Some((after, message))) => {
-                let prepare = DeliveryChange::Prepare { after, message: message.clone() };
-                if webhooks.try_change(self.workspace, self.id, prepare).await? {
-                    // The message of another leader can have come first.
-                    self.unrecorded = None;
-                    return Ok(Next::Now);
-                }
-                message
-            }
-            (None, None) => return self.find_message(webhooks, webhook).await,
+        let Some(PendingMessage { id, body, end }) = state.pending.take() else {
+            return self.find_message(webhooks, webhook).await;
         };
         let Some(body) = webhooks.segments.sendable(self.workspace, body, Attempt::InOrder).await?
         else {
-            self.unrecorded = None;
             let report =
                 WebhookReport { sent: end, failure: webhook.failure, ..WebhookReport::default() };
             return self.report(webhooks, report, Next::Now).await;
@@ -239,7 +225,7 @@ impl Delivery {
     ) -> Result<Next, Error> {
         match sent {
             Ok(()) => {
-                (self.attempts, self.unrecorded) = (0, None);
+                self.attempts = 0;
                 let report = WebhookReport { sent: end, ..WebhookReport::default() };
                 self.report(webhooks, report, Next::Now).await
             }
@@ -248,7 +234,7 @@ impl Delivery {
         }
     }
 
-    /// Makes a message of the next changes, if there are any.
+    /// Stores a message of the next changes, if there are any.
     async fn find_message(
         &mut self,
         webhooks: &Arc<Webhooks>,
@@ -258,7 +244,9 @@ impl Delivery {
         let news = webhooks.local.replica().feed_news.subscribe_to(self.workspace);
         match self.next_message(webhooks, webhook.sent.clone()).await? {
             NextMessage::Message(message) => {
-                self.unrecorded = Some((webhook.sent, message));
+                // The message of another leader can come first, so the next step reads the stored one.
+                let prepare = DeliveryChange::Prepare { after: webhook.sent, message };
+                webhooks.change_delivery(self.workspace, self.id, prepare).await?;
                 Ok(Next::Now)
             }
             NextMessage::Later => Ok(Next::After(GATHER_TIME)),
@@ -293,7 +281,7 @@ impl Delivery {
         if page.changes.is_empty() {
             return Ok(NextMessage::None(end, page.more));
         }
-        let Message { id, body } = self.message(&webhooks.query.changes_body(page))?;
+        let Message { id, body } = self.message(&webhooks.changes.body(page))?;
         Ok(NextMessage::Message(PendingMessage { id, body, end }))
     }
 
@@ -304,16 +292,15 @@ impl Delivery {
         webhook: &WebhookRow,
         refused: &Refused,
     ) -> Result<bool, Error> {
-        let disable = DeliveryChange::Disable(failure(webhooks, webhook, refused));
-        let is_disabled =
-            refused.is_gone && webhooks.try_change(self.workspace, self.id, disable).await?;
-        if is_disabled {
+        if refused.is_gone {
+            let disable = DeliveryChange::Disable(failure(webhooks, webhook, refused));
+            webhooks.change_delivery(self.workspace, self.id, disable).await?;
             tracing::warn!(
                 webhook = self.id,
                 "a webhook is disabled: its address responds with 410"
             );
         }
-        Ok(is_disabled)
+        Ok(refused.is_gone)
     }
 
     /// Repeats the message after a pause, or gives it up.
@@ -406,7 +393,7 @@ impl Delivery {
             let context =
                 ReadContext::new(&webhooks.local, &workspace, Disclosure::everything(), None)?;
             let feed = &webhooks.local.replica().feed;
-            let page = changes::page(feed, &context, &after, CHANGES_PAGE_DEFAULT)?;
+            let page = acquaint_changes::page(feed, &context, &after, CHANGES_PAGE_DEFAULT)?;
             Ok(match page {
                 Some(page) => page,
                 None => ChangesPage {

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_audit::Audit;
+use acquaint_changes::Changes;
 use acquaint_error::{Cause, Error};
 use acquaint_experience::Segments;
-use acquaint_query::Query;
 use acquaint_replica::LocalReplica;
 
 use crate::client::{self, Sender};
@@ -16,7 +16,7 @@ use crate::metrics::Metrics;
 pub struct Webhooks {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) changes: Arc<Changes>,
     pub(crate) segments: Arc<Segments>,
     pub(crate) sender: Sender,
     pub(crate) metrics: Metrics,
@@ -27,13 +27,13 @@ impl Webhooks {
     pub fn new(
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
-        query: &Arc<Query>,
+        changes: &Arc<Changes>,
         segments: &Arc<Segments>,
     ) -> Result<Self, Error> {
         Ok(Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
-            query: Arc::clone(query),
+            changes: Arc::clone(changes),
             segments: Arc::clone(segments),
             sender: Sender::new(local.config().changes.private_webhooks)?,
             metrics: Metrics::new(local.counters().registry())?,

@@ -1,9 +1,13 @@
 //! An authenticated viewer with the service that acts for them.
 
+use std::sync::Arc;
+
+use acquaint_api::Service;
+
 /// The result of a valid login, for one request.
-pub struct Session<S> {
+pub struct Session {
     /// The use cases, with the scopes, the purpose and the reason of the login.
-    pub service: S,
+    pub service: Arc<dyn Service>,
     /// The description of the login.
     pub viewer: Viewer,
 }

@@ -1,6 +1,6 @@
 //! One request to the console, from its bytes to its response.
 
-use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
+use acquaint_api::{ErrorCode, ReadOptions, ServiceError};
 use acquaint_graph_svg::plain_svg;
 use bytes::Bytes;
 use http::request::Parts;
@@ -64,10 +64,7 @@ impl Visit {
     }
 
     /// Responds with the session of the login, or with the reason why it has none.
-    pub async fn respond<S: Service>(
-        &self,
-        session: Result<Session<S>, ServiceError>,
-    ) -> http::Response<Bytes> {
+    pub async fn respond(&self, session: Result<Session, ServiceError>) -> http::Response<Bytes> {
         let answer = match (&self.route, &session) {
             (Route::Asset(asset), _) => Ok(response::asset(asset, self.fields.get("v"))),
             (Route::SignOut, _) => {
@@ -83,17 +80,21 @@ impl Visit {
                 graph.map(|graph| response::drawing(plain_svg(&graph, explanation_text)))
             }
             (Route::MembersFile(name), Ok(session)) => {
-                pages::members_file(&session.service, name, &self.fields).await.map(response::csv)
+                pages::members_file(session.service.as_ref(), name, &self.fields)
+                    .await
+                    .map(response::csv)
             }
             (Route::SubjectFile(key, format), Ok(session)) => {
-                pages::subject_file(&session.service, key, *format).await.map(response::download)
+                pages::subject_file(session.service.as_ref(), key, *format)
+                    .await
+                    .map(response::download)
             }
             (Route::ReceiptFile(id), Ok(session)) => {
                 let receipt = session.service.erasure(id).await;
                 receipt.map(|body| response::download(format!("{:#}\n", serde_json::json!(body))))
             }
             (Route::SaveSegment, Ok(Session { service, viewer })) => {
-                Ok(match pages::save_segment(service, &self.fields).await {
+                Ok(match pages::save_segment(service.as_ref(), &self.fields).await {
                     Ok(next) => response::redirect(next.as_str()),
                     Err(error) => failed(
                         &error,
@@ -103,7 +104,7 @@ impl Visit {
                 })
             }
             (Route::SaveComputed, Ok(Session { service, viewer })) => {
-                Ok(match pages::computed::save(service, viewer, &self.fields).await {
+                Ok(match pages::computed::save(service.as_ref(), viewer, &self.fields).await {
                     Ok(Saved::Done(next)) => response::redirect(next.as_str()),
                     Ok(Saved::Doubtful(page)) => {
                         response::html(StatusCode::OK, document(*page, Some(viewer)))
@@ -118,7 +119,9 @@ impl Visit {
                 Box::pin(self.import.respond(*step, session, &self.fields)).await
             }
             (Route::MeasureFile, Ok(Session { service, .. })) => {
-                pages::measure_customers::file(service, &self.fields).await.map(response::csv)
+                pages::measure_customers::file(service.as_ref(), &self.fields)
+                    .await
+                    .map(response::csv)
             }
             (Route::SaveMeasureSegment, Ok(session)) => self.save_measure_segment(session).await,
             (Route::Screen(screen), Ok(session)) => {
@@ -138,8 +141,9 @@ impl Visit {
 
     async fn save_measure_segment(
         &self,
-        Session { service, viewer }: &Session<impl Service>,
+        Session { service, viewer }: &Session,
     ) -> Result<Response, ServiceError> {
+        let service = service.as_ref();
         match pages::measure_customers::save(service, &self.fields).await {
             Ok(next) => Ok(response::redirect(next.as_str())),
             Err(error) => {

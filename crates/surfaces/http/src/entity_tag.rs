@@ -8,16 +8,15 @@
 
 use std::convert::Infallible;
 
-use acquaint_api::ErrorCode;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::failure::Failure;
+use crate::json_text::JsonText;
 
 /// The length of a tag: `W/"`, 32 hexadecimal digits, `"`.
 const TAG_BYTES: usize = 36;
@@ -29,20 +28,19 @@ impl<S: Send + Sync> FromRequestParts<S> for IfNoneMatch {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
-        Ok(Self(parts.headers.get(header::IF_NONE_MATCH).cloned()))
+        Ok(Self::of(&parts.headers))
     }
 }
 
 impl IfNoneMatch {
+    /// The tags of a request.
+    pub(crate) fn of(headers: &HeaderMap) -> Self {
+        Self(headers.get(header::IF_NONE_MATCH).cloned())
+    }
+
     /// A value as JSON with its tag, or 304 if the client has it.
     pub(crate) fn json(&self, value: &impl Serialize) -> Response {
-        match serde_json::to_vec(value) {
-            Ok(text) => self.json_text(text.into()),
-            Err(error) => {
-                tracing::error!(%error, "cannot write a response as JSON");
-                Failure::new(ErrorCode::Internal, "cannot write the response").into_response()
-            }
-        }
+        JsonText::of(value).map(|JsonText(text)| self.json_text(text)).into_response()
     }
 
     /// The same for JSON that is already written.

@@ -3,8 +3,11 @@
 use acquaint_api::limits::BODY_BYTES_MAX;
 use acquaint_node::scopes::ScopeMarker;
 use acquaint_node::{Authorized, ClusterAccess};
+use axum::body::Body;
 use axum::extract::{FromRequest, FromRequestParts, Request};
+use axum::http::HeaderMap;
 use axum::http::request::Parts;
+use bytes::Bytes;
 use serde::de::DeserializeOwned;
 
 use crate::app::App;
@@ -46,9 +49,17 @@ impl<T: DeserializeOwned> FromRequest<App> for JsonBody<T> {
 
     async fn from_request(request: Request, app: &App) -> Result<Self, Failure> {
         let (head, body) = request.into_parts();
-        let time_max = app.options.body_time_max;
-        let bytes = body::read(&head.headers, body, BODY_BYTES_MAX, time_max).await?;
-        app.metrics.body_bytes.inc_by(bytes.len() as u64);
-        body::json(&bytes).map(Self)
+        body::json(&whole_body(app, &head.headers, body).await?).map(Self)
     }
+}
+
+/// Receives a body within its limits, and counts its bytes.
+pub(crate) async fn whole_body(
+    app: &App,
+    headers: &HeaderMap,
+    body: Body,
+) -> Result<Bytes, Failure> {
+    let bytes = body::read(headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
+    app.metrics.body_bytes.inc_by(bytes.len() as u64);
+    Ok(bytes)
 }

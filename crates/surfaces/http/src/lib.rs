@@ -6,7 +6,8 @@
 //! - `checked_router` applies the checks around every request, by the classes in `route_table`;
 //! - `access` authenticates the caller: a handler can only reach the node through its extractors;
 //! - `request` reads bodies and parameters;
-//! - `routes` has one file per resource, and the tracking API in `routes::tracking`.
+//! - `routes` has the plain operations in `routes::declared`, the tracking API in
+//!   `routes::tracking`, and one file for each other resource.
 //!
 //! Invariants:
 //!

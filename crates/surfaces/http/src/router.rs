@@ -1,7 +1,7 @@
 //! The router of all routes. [`crate::checked_router`] adds the checks.
 //!
-//! Tracking routes come from a table. All others are registered with `routes!`, which also adds
-//! them to the OpenAPI document. `routes::undocumented` has the exceptions.
+//! Tracking routes and plain operations come from tables. All others are registered with `routes!`.
+//! Each way also adds them to the OpenAPI document. `routes::undocumented` has the exceptions.
 
 use acquaint_api::ErrorCode;
 use axum::Router;

@@ -41,10 +41,7 @@ pub fn refuse_write(body: &[u8], reason: &str) -> Option<Value> {
 
 /// Answers one request for the caller of a service. The caller has checked `Host`, `Origin` and the
 /// credentials.
-pub async fn respond<S>(service: S, mut request: Request<Bytes>) -> Response<Bytes>
-where
-    S: Service + Clone + 'static,
-{
+pub async fn respond(service: Arc<dyn Service>, mut request: Request<Bytes>) -> Response<Bytes> {
     let config = StreamableHttpServerConfig::default()
         .with_legacy_session_mode(false)
         .with_json_response(true)
@@ -54,7 +51,7 @@ where
     // The library requires the header, which requests of HTTP/2 and of tests do not have.
     let headers = request.headers_mut();
     headers.entry(HOST).or_insert(HeaderValue::from_static("localhost"));
-    let server = move || Ok(Server::new(service.clone()));
+    let server = move || Ok(Server::new(Arc::clone(&service)));
     let server =
         StreamableHttpService::new(server, Arc::new(NeverSessionManager::default()), config);
     let response = server.handle(request.map(Full::new)).await;

@@ -1,5 +1,7 @@
 //! The methods of the protocol.
 
+use std::sync::Arc;
+
 use acquaint_api::Service;
 use acquaint_api::keys::customer_tokens::OWN_KEY;
 use jiff::Timestamp;
@@ -44,17 +46,17 @@ const OWN_INSTRUCTIONS: &str = "The profile of the customer in this conversation
 
 /// The server for one caller.
 #[derive(Clone)]
-pub(crate) struct Server<S> {
-    service: S,
+pub(crate) struct Server {
+    service: Arc<dyn Service>,
 }
 
-impl<S: Service + Clone + 'static> Server<S> {
-    pub(crate) fn new(service: S) -> Self {
+impl Server {
+    pub(crate) fn new(service: Arc<dyn Service>) -> Self {
         Self { service }
     }
 }
 
-impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
+impl ServerHandler for Server {
     fn get_info(&self) -> ServerConfig {
         let capabilities = ServerCapabilities::builder()
             .enable_tools()
@@ -72,7 +74,7 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListToolsResult, ErrorData> {
-        Ok(ListToolsResult::with_all_items(tools::offered(&self.service).to_vec()))
+        Ok(ListToolsResult::with_all_items(tools::offered(self.service.as_ref()).to_vec()))
     }
 
     async fn call_tool(
@@ -81,7 +83,8 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         _: RequestContext<RoleServer>,
     ) -> Result<CallToolResponse, ErrorData> {
         let arguments = request.arguments.unwrap_or_default();
-        let answer = tools::call(&self.service, &request.name, arguments, Timestamp::now()).await;
+        let answer =
+            tools::call(self.service.as_ref(), &request.name, arguments, Timestamp::now()).await;
         let result = match answer {
             Ok(answer) => answer.into(),
             Err(ToolError::Unknown(message)) => {
@@ -121,7 +124,7 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
             )));
         };
         let key = percent_decode_str(key.strip_prefix('/').unwrap_or(key)).decode_utf8_lossy();
-        let card = tools::card(&self.service, &key, Timestamp::now()).await;
+        let card = tools::card(self.service.as_ref(), &key, Timestamp::now()).await;
         let card = card.map_err(|error| not_found(error.to_string()))?;
         let contents = ResourceContents::text(card, request.uri);
         Ok(ReadResourceResult::new(vec![contents]).into())
@@ -146,7 +149,7 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         let customer = customer.ok_or_else(|| {
             ErrorData::invalid_params("missing argument `customer`: any identifier", None)
         })?;
-        let card = tools::card(&self.service, customer, Timestamp::now()).await;
+        let card = tools::card(self.service.as_ref(), customer, Timestamp::now()).await;
         let card = card.map_err(|error| ErrorData::invalid_params(error.to_string(), None))?;
         prompts::get(&request.name, &card).map(Into::into)
     }

@@ -1,5 +1,7 @@
 //! MCP over standard input and output, for an agent on the same machine.
 
+use std::sync::Arc;
+
 use acquaint_api::Service;
 use rmcp::ServiceExt;
 
@@ -21,10 +23,7 @@ pub enum StdioError {
 /// # Errors
 ///
 /// Fails if the agent does not follow the protocol.
-pub async fn serve_stdio<S>(service: S) -> Result<(), StdioError>
-where
-    S: Service + Clone + 'static,
-{
+pub async fn serve_stdio(service: Arc<dyn Service>) -> Result<(), StdioError> {
     let running = Server::new(service).serve(rmcp::transport::stdio()).await;
     let running = running.map_err(|error| StdioError::Beginning(error.to_string()))?;
     running.waiting().await.map_err(|error| StdioError::End(error.to_string()))?;

@@ -25,8 +25,8 @@ pub enum EvaluationError {
     /// The owners file and the truth have no person in common.
     #[error("cannot compare with the owners: none of them is a `person_id` of the truth")]
     ForeignOwners,
-    /// The node resolves identities by a later algorithm.
-    #[error("unknown identity algorithm {0}: use a program as new as the node")]
+    /// The node resolves identities by another algorithm.
+    #[error("unknown identity algorithm {0}: use the program that the node runs")]
     Algorithm(u32),
     /// A line of the export is not in the form of this version.
     #[error("cannot read line {line} of the export: {source}")]

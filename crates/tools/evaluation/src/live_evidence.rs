@@ -2,7 +2,7 @@
 
 use acquaint_api::profiles::{EvidenceLine, PartitionBody};
 use acquaint_identity::{
-    Algorithm, Evidence, EvidenceIdentifier, Fact, MatchingFunction, MatchingKey, MatchingTable,
+    ALGORITHM, Evidence, EvidenceIdentifier, Fact, MatchingFunction, MatchingKey, MatchingTable,
     Rules,
 };
 use serde_json::Value;
@@ -40,11 +40,11 @@ impl EvidenceReader {
     pub fn line(&mut self, line: &[u8]) -> Result<(), EvaluationError> {
         match serde_json::from_slice(line)? {
             EvidenceLine::Rules(rules) => {
-                // Earlier programs name no algorithm.
-                let number: Option<u32> = serde_json::from_value(rules["algorithm"].clone())?;
-                let number = number.unwrap_or(Algorithm::First.number());
-                let algorithm = Algorithm::of(number).ok_or(EvaluationError::Algorithm(number))?;
-                self.rules = Some(Rules { algorithm, ..serde_json::from_value(rules)? });
+                let algorithm: u32 = serde_json::from_value(rules["algorithm"].clone())?;
+                if algorithm != ALGORITHM {
+                    return Err(EvaluationError::Algorithm(algorithm));
+                }
+                self.rules = Some(serde_json::from_value(rules)?);
             }
             EvidenceLine::Fact { fact, keys } => {
                 let fact: Fact = serde_json::from_value(fact)?;

@@ -146,7 +146,7 @@ fn what_surrounds_a_table_changes_no_message() {
 }
 
 #[test]
-fn equal_events_count_and_the_first_keeps_its_released_id() {
+fn equal_events_count_and_the_first_keeps_its_id() {
     let lines =
         read("{}\n{\"a\":NaN}\n{}\n{}", Settings { format: Some(Format::Ndjson), ..plain() });
     let rows = read("userId,event\nu,Bought\nv,Bought\nu,Bought\nu,Bought\n", plain());

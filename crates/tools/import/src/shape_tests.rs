@@ -250,7 +250,7 @@ fn explicit(table: &str) -> Vec<Value> {
 }
 
 #[test]
-fn an_id_loses_its_point_and_its_message_keeps_the_released_id() {
+fn an_id_loses_its_point_and_its_message_keeps_its_id() {
     let table = "userId,event,groupId,properties.order_id,item.sku,item.name,order.shipped\n\
                  u,Order Completed,9.0,1001.0,5.0,2.0,TIME";
     let [order, shipped] = &explicit(table)[..] else { panic!() };
@@ -295,6 +295,6 @@ fn a_ticket_that_is_solved_at_an_unknown_time_is_not_solved_at_once() {
     assert_eq!([&solved["event"], &solved["properties"]["subject"]], ["Ticket Solved", "Lid"]);
     assert_eq!(
         solved["messageId"], "line-b99e27d9df50663cecfb14099d79534c",
-        "the id of the solution in release 0.2.0"
+        "the id of the solution"
     );
 }

@@ -11,7 +11,7 @@ use crate::{batch, records, table};
 #[test]
 fn scanned_tables() {
     let directory = tempfile::tempdir().unwrap();
-    let corpus = [DBCompressionType::None, DBCompressionType::Lz4, DBCompressionType::Zstd]
+    let corpus = [DBCompressionType::None, DBCompressionType::Lz4]
         .map(|compression| std::fs::read(write_table(directory.path(), compression)).unwrap());
     Target::new("scanned_tables", corpus, 2_000)
         .test(|input| table::decode(input, &mut |_, _| {}).is_some());

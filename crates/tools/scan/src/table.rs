@@ -8,7 +8,6 @@
 //! The number of decoded entries must equal that in the properties, so none is skipped unnoticed.
 
 use std::collections::BTreeMap;
-use std::io::Read;
 
 const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 const FOOTER_BYTES: usize = 53;
@@ -20,7 +19,6 @@ const PARTITIONED_INDEX: u8 = 2;
 
 const UNCOMPRESSED: u8 = 0;
 const LZ4: u8 = 4;
-const ZSTANDARD: u8 = 7;
 
 /// The place of a block in the file.
 #[derive(Clone, Copy)]
@@ -84,13 +82,8 @@ fn decompress(file: &[u8], handle: Handle) -> Option<Vec<u8>> {
         return Some(stored.0.to_vec());
     }
     let mut block = vec![0; stored.varint().filter(|bytes| *bytes <= BLOCK_BYTES_MAX)?];
-    let is_whole = match compression {
-        LZ4 => lz4_flex::block::decompress_into(stored.0, &mut block).ok()? == block.len(),
-        ZSTANDARD => {
-            ruzstd::decoding::StreamingDecoder::new(stored.0).ok()?.read_exact(&mut block).is_ok()
-        }
-        _ => false,
-    };
+    let is_whole = compression == LZ4
+        && lz4_flex::block::decompress_into(stored.0, &mut block).ok()? == block.len();
     is_whole.then_some(block)
 }
 

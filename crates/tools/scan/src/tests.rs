@@ -50,13 +50,11 @@ fn completes(mut step: impl FnMut() -> Result<ScrubStep, Error>) -> bool {
 
 #[test]
 fn compressed_values_and_shortened_keys_are_found() {
-    for compression in [DBCompressionType::Lz4, DBCompressionType::Zstd] {
-        let directory = tempfile::tempdir().unwrap();
-        let path = write_table(directory.path(), compression);
-        assert!(!String::from_utf8_lossy(&fs::read(&path).unwrap()).contains(SECRET));
-        assert!(has(&path, &SECRET.to_uppercase()) && has(&path, "shared-prefix-b"));
-        assert!(!has(&path, "babbage"));
-    }
+    let directory = tempfile::tempdir().unwrap();
+    let path = write_table(directory.path(), DBCompressionType::Lz4);
+    assert!(!String::from_utf8_lossy(&fs::read(&path).unwrap()).contains(SECRET));
+    assert!(has(&path, &SECRET.to_uppercase()) && has(&path, "shared-prefix-b"));
+    assert!(!has(&path, "babbage"));
 }
 
 #[test]
@@ -109,7 +107,7 @@ fn a_text_across_two_blocks_of_a_log_is_found() {
 }
 
 #[test]
-fn a_scrub_outlasts_views_checkpoints_and_snapshots() {
+fn a_scrub_outlasts_views_and_snapshots() {
     let (directory, group) = (tempfile::tempdir().unwrap(), GroupId::Registry);
     let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
     let write = |index, text: &str| {
@@ -120,10 +118,7 @@ fn a_scrub_outlasts_views_checkpoints_and_snapshots() {
         store.write_log(log).and_then(|()| rows.commit()).unwrap();
     };
     write(1, SECRET);
-    let checkpoint = store.checkpoint().unwrap();
-    for name in ["sending", "received.part"] {
-        checkpoint.export(group, &SlotMap::new(1), &store.snapshot_dir(group, name)).unwrap();
-    }
+    store.receive_from(&store, group, &SlotMap::new(1)).unwrap();
     write(2, SECRET);
     let view = store.view();
     write(3, "babbage");
@@ -133,9 +128,6 @@ fn a_scrub_outlasts_views_checkpoints_and_snapshots() {
     assert!(has(&store.path().join("db"), SECRET));
     drop(view);
     let _newer = store.view();
-    assert!(!completes(|| store.scrub(&mut scrub)));
-    assert!(has(&store.path().join("checkpoints"), SECRET));
-    drop(checkpoint);
     assert!((0..100).any(|_| completes(|| store.scrub(&mut scrub))));
     assert!(has(&store.path().join("snapshots"), SECRET));
     store.remove_snapshots_before(group, 3).unwrap();

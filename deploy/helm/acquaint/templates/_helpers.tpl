@@ -16,9 +16,8 @@
 {{ .Values.existingSecret | default (printf "%s-tokens" (include "acquaint.name" .)) }}
 {{- end }}
 
-{{/* The values are absent after `helm upgrade --reuse-values` from 0.1.0. */}}
 {{- define "acquaint.serviceAccount" -}}
-{{- $account := .Values.serviceAccount | default dict -}}
+{{- $account := .Values.serviceAccount -}}
 {{ $account.name | default (empty $account.create | ternary "default" (include "acquaint.name" .)) }}
 {{- end }}
 

@@ -1,4 +1,4 @@
-{{- if (.Values.serviceAccount).create -}}
+{{- if .Values.serviceAccount.create -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -9,6 +9,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 automountServiceAccountToken: false
-{{- else if (.Values.serviceAccount).annotations }}
+{{- else if .Values.serviceAccount.annotations }}
 {{- fail "serviceAccount.annotations needs serviceAccount.create" }}
 {{- end }}

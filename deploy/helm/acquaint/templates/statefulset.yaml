@@ -21,7 +21,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: node
         checksum/config: {{ print (include "acquaint.config" .) (toJson .Values.files) | sha256sum | quote }}
-        {{- with (.Values.serviceAccount).annotations }}
+        {{- with .Values.serviceAccount.annotations }}
         checksum/service-account: {{ toJson . | sha256sum | quote }}
         {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}

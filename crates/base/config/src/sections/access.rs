@@ -153,13 +153,11 @@ impl WorkspaceConfig {
         StoryRules { aliases: self.aliases.plain(), separate_orders: self.orders.separate.clone() }
     }
 
-    /// Gives keys and tokens without a name the default names of release 25b63bb.
-    pub fn name_keys_by_place(&mut self) {
-        let keys = self.write_keys.iter_mut().map(|key| ("write-key", &mut key.name));
-        let tokens = self.tokens.iter_mut().map(|token| ("token", &mut token.name));
-        for ((kind, name), number) in keys.zip(1..).chain(tokens.zip(1_usize..)) {
-            if name.is_empty() {
-                *name = format!("{kind}-{number}");
+    /// Gives each write key without a name that of its place, such as `write-key-1`.
+    pub(crate) fn name_keys_by_place(&mut self) {
+        for (key, number) in self.write_keys.iter_mut().zip(1_usize..) {
+            if key.name.is_empty() {
+                key.name = format!("write-key-{number}");
             }
         }
     }

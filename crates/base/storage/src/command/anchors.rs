@@ -1,33 +1,26 @@
 //! The commands of an anchors group, and their outcomes.
 
-use std::collections::BTreeMap;
-
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
-use acquaint_profile::reading::{Aliases, Edition, OptOuts};
-use acquaint_profile::{Annotation, Flags, IdentifierId, Interaction, StrandId, WorkspaceId};
+use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{ANNOTATION_COMMANDS, Annotate, Command};
+use super::{Annotate, Command};
 use crate::{
-    MessageHash, Slot, SlotMap, codec,
-    row::{CauseList, Causes, FeedPosition, FenceRow, stored},
+    MessageHash, Slot, SlotMap,
+    codec::{self, Stored},
+    row::{Causes, FeedPosition, FenceRow, ReadingRow, RevokedScope, stored},
 };
 
 /// A command of an anchors group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AnchorsCommand {
-    /// Adds interactions.
-    Ingest(IngestBatch),
+    /// Adds the interactions of one workspace or of several. The outcomes have the same order.
+    Ingest(Vec<IngestBatch>),
     /// Deletes outbox rows that the identity group has applied, except the last of them: it says
     /// how far the group has to be.
     TrimOutbox {
         /// The last row that the group has applied.
         applied: FeedPosition,
-    },
-    /// Retired: deletes rows of the replicated change feed.
-    TrimChanges {
-        /// The last row to delete.
-        through: FeedPosition,
     },
     /// Derives the evidence of a strand again, with or without one of its messages.
     Revoke(RevokeMessage),
@@ -36,50 +29,21 @@ pub enum AnchorsCommand {
     /// Sets the slot map of the group. An older version than the current one is ignored.
     SetSlots(SlotMap),
     /// Computes the next page of rollups again, after an optional change of the revoked sources.
-    /// With the first one, the group begins to rank consents by their certainty.
     Refold(Option<RevokeStatements>),
-    /// Indexes the notable interactions of a workspace under these aliases: new ones at once, and
-    /// stored ones by a sweep. A repeated command changes nothing.
-    IndexStories {
+    /// Reads the interactions of a workspace by other rules: new ones at once, and stored ones by a
+    /// sweep. A repeated command changes nothing.
+    SetReading {
         /// The workspace.
         workspace: WorkspaceId,
-        /// Its aliases.
-        aliases: Aliases,
+        /// Its rules.
+        rules: ReadingRow,
     },
     /// Adds marks of erased identifiers, for messages that were checked before the erasure.
     Fence(FenceRow),
     /// Removes or replaces interactions, and computes a page of their rollups and evidence again.
     Revise(super::Revise),
-    /// Reads the opt-outs of an indexed workspace as refusals: new ones at once, and stored ones by
-    /// a sweep. A repeated command changes nothing.
-    ReadOptOuts {
-        /// The workspace.
-        workspace: WorkspaceId,
-        /// The purposes that they refuse.
-        opt_outs: OptOuts,
-    },
-    /// Reads an indexed workspace by another edition of the rules: new interactions at once, and
-    /// stored ones by a sweep. A repeated command changes nothing.
-    ReadByEdition {
-        /// The workspace.
-        workspace: WorkspaceId,
-        /// The edition.
-        edition: Edition,
-    },
-    /// Ranks the traits of an indexed workspace by other rules: new statements at once, and stored
-    /// ones by a sweep. A repeated command changes nothing.
-    RankTraits {
-        /// The workspace.
-        workspace: WorkspaceId,
-        /// The rules.
-        rules: acquaint_profile::rollup::TraitRules,
-    },
     /// Adds annotations to stored interactions. A repeated command changes nothing.
     Annotate(Annotate),
-    /// Like `Refold` with this change, which also covers the annotations of the source.
-    RevokeAnnotations(RevokeStatements),
-    /// Adds interactions of several workspaces. The outcomes have the same order.
-    IngestEach(BTreeMap<WorkspaceId, Vec<IngestMessage>>),
     /// Holds the refolds of an anchor back, or releases them.
     Hold(super::ChangeHold),
 }
@@ -89,8 +53,8 @@ pub enum AnchorsCommand {
 pub struct RevokeStatements {
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// The source, or the text of another [scope](crate::row::RevokedScope).
-    pub source: String,
+    /// The interactions that the fact covers.
+    pub scope: RevokedScope,
     /// The operator fact that is stated or undone.
     pub fact: FactId,
     /// Whether the fact is stated. The statements count again when all such facts are undone.
@@ -124,18 +88,8 @@ pub struct IngestMessage {
     pub identifiers: Vec<EvidenceIdentifier>,
     /// The message's contribution to the identity evidence.
     pub contribution: Contribution,
-    /// The reason for its arrival. A log has it [after the command](super::Caused).
-    #[serde(skip)]
+    /// The reason for its arrival.
     pub causes: Causes,
-}
-
-impl IngestMessage {
-    /// The command version with the function for its rollup, and with its annotation.
-    fn since(&self) -> u16 {
-        let flags = self.interaction.flags;
-        let of_annotation = if flags.contains(Flags::ANNOTATED) { ANNOTATION_COMMANDS } else { 1 };
-        flags.rollup_version().max(of_annotation)
-    }
 }
 
 /// A change of the operator facts that revoke a message.
@@ -257,82 +211,47 @@ pub struct MessageOutcome {
     pub outbox: Option<FeedPosition>,
 }
 
-stored!(AnchorsCommand, AnchorsOutcome);
+stored!(AnchorsOutcome);
 
-/// The numbers of the variants with messages.
-const INGEST: u8 = 0;
-const INGEST_EACH: u8 = 15;
-
-impl AnchorsCommand {
-    /// The command for a change of the revoked sources, in a cluster with this command version.
-    pub fn revoking(change: RevokeStatements, allowed: u16) -> Self {
-        match allowed >= ANNOTATION_COMMANDS && change.source.starts_with(Annotation::SOURCE_PREFIX)
-        {
-            true => Self::RevokeAnnotations(change),
-            false => Self::Refold(Some(change)),
-        }
-    }
-
-    /// Whether an encoded command adds interactions. The cost of such a command grows with its
-    /// size.
-    pub fn is_ingest(bytes: &[u8]) -> bool {
-        matches!(codec::variant(bytes), Some(INGEST | INGEST_EACH))
-    }
+impl Stored for AnchorsCommand {
+    const NAME: &'static str = "AnchorsCommand";
+    const VERSION: u8 = 3;
 }
 
 impl Command for AnchorsCommand {
     type Outcome = AnchorsOutcome;
+}
 
-    fn since(&self) -> u16 {
-        match self {
-            Self::Ingest(batch) => {
-                batch.messages.iter().map(IngestMessage::since).max().unwrap_or(1)
-            }
-            Self::IngestEach(each) => {
-                let of_messages = each.values().flatten().map(IngestMessage::since);
-                of_messages.fold(super::JOINED_COMMANDS, u16::max)
-            }
-            Self::TrimOutbox { .. }
-            | Self::TrimChanges { .. }
-            | Self::Revoke(_)
-            | Self::Reemit(_)
-            | Self::SetSlots(_) => 1,
-            Self::Refold(_) => 2,
-            Self::IndexStories { .. } => 3,
-            Self::Fence(_) | Self::Hold(_) => 4,
-            Self::Revise(revise) => revise.since(),
-            Self::ReadOptOuts { .. } => 6,
-            Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
-            Self::Annotate(_) | Self::RevokeAnnotations(_) => ANNOTATION_COMMANDS,
-            Self::RankTraits { .. } => super::TRAIT_RULE_COMMANDS,
-        }
+impl AnchorsCommand {
+    /// Whether an encoded command adds interactions. The cost of such a command grows with its
+    /// size.
+    pub fn is_ingest(bytes: &[u8]) -> bool {
+        codec::variant(bytes) == Some(0)
     }
 
-    fn causes(&self) -> CauseList {
+    /// The causes of what it changes in customers.
+    pub fn causes(&self) -> Causes {
         match self {
-            Self::Ingest(batch) => batch.messages.iter().map(|message| message.causes).collect(),
-            Self::IngestEach(each) => each.values().flatten().map(|one| one.causes).collect(),
+            Self::Ingest(batches) => {
+                let messages = batches.iter().flat_map(|batch| &batch.messages);
+                messages.fold(Causes::NONE, |all, message| all.with(message.causes))
+            }
             Self::Annotate(Annotate { annotations, .. })
                 if annotations.iter().any(|(_, annotation)| !annotation.is_history) =>
             {
-                Causes::LIVE.into()
+                Causes::LIVE
             }
-            Self::Revoke(_) => Causes::OPERATOR.into(),
+            Self::Revoke(_) => Causes::OPERATOR,
             // A page of a sweep can be that of any earlier command, also after a revocation.
             Self::Annotate(_)
             | Self::Reemit(_)
             | Self::Refold(_)
-            | Self::RevokeAnnotations(_)
             | Self::Hold(_)
-            | Self::Revise(_) => Causes::MAINTENANCE.into(),
+            | Self::Revise(_) => Causes::MAINTENANCE,
             Self::TrimOutbox { .. }
-            | Self::TrimChanges { .. }
             | Self::SetSlots(_)
-            | Self::IndexStories { .. }
-            | Self::Fence(_)
-            | Self::ReadOptOuts { .. }
-            | Self::ReadByEdition { .. }
-            | Self::RankTraits { .. } => CauseList::default(),
+            | Self::SetReading { .. }
+            | Self::Fence(_) => Causes::NONE,
         }
     }
 }

@@ -5,9 +5,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{InteractionId, Key, MessageHash, Slot};
 
-/// The first command version with annotations.
-pub const ANNOTATION_COMMANDS: u16 = 10;
-
 /// Annotations of one workspace, for anchors of one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Annotate {

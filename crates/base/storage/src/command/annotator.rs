@@ -86,9 +86,6 @@ impl HistoryPass {
 }
 
 impl AnnotatorRow {
-    /// The first command version with this row.
-    pub const COMMANDS: u16 = 10;
-
     /// The key of the setting.
     #[must_use]
     pub fn key(workspace: WorkspaceId) -> Key {

@@ -11,9 +11,6 @@ use crate::row::AccessKeyRow;
 pub struct ConfiguredKeys {
     /// The keys.
     pub keys: Vec<ConfiguredKey>,
-    /// Whether the node has no record of an earlier file, as after an upgrade or a restore. An
-    /// unknown secret can then be one that a command has ended, instead of an edit.
-    pub is_first: bool,
     /// The time of the command, in milliseconds since 1970.
     pub at_ms: i64,
 }

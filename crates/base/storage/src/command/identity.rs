@@ -1,13 +1,14 @@
 //! The commands of an identity group, and their outcomes.
 
-use acquaint_identity::{Evidence, Fact, FactId, Refusal, RulesRow, Statement, Undo};
+use acquaint_identity::{Evidence, Fact, FactId, Refusal, RulesRow, Undo};
 use acquaint_profile::WorkspaceId;
 use serde::{Deserialize, Serialize};
 
 use super::Command;
 use crate::{
-    GroupId, codec,
-    row::{CauseList, Causes, FeedPosition, stored},
+    GroupId,
+    codec::{self, Stored},
+    row::{Causes, FeedPosition, stored},
 };
 
 /// A command of an identity group.
@@ -85,11 +86,6 @@ pub enum IdentityCommand {
         /// The fact.
         fact: FactId,
     },
-    /// Like `Step`, but an old epoch is removed vertex by vertex instead of table by table.
-    StepByVertex {
-        /// The workspace.
-        workspace: WorkspaceId,
-    },
 }
 
 /// An outbox row with its position.
@@ -101,8 +97,7 @@ pub struct ObserveRow {
     pub workspace: WorkspaceId,
     /// The complete evidence of one strand and source.
     pub evidence: Evidence,
-    /// The causes of its change. A log has them [after the command](super::Caused).
-    #[serde(skip)]
+    /// The causes of its change.
     pub causes: Causes,
 }
 
@@ -172,72 +167,42 @@ pub enum RulesRefusal {
     },
 }
 
-stored!(IdentityCommand, IdentityOutcome);
+stored!(IdentityOutcome);
+
+impl Stored for IdentityCommand {
+    const NAME: &'static str = "IdentityCommand";
+    const VERSION: u8 = 3;
+}
+
+impl Command for IdentityCommand {
+    type Outcome = IdentityOutcome;
+}
 
 impl IdentityCommand {
     /// Whether an encoded command applies outbox rows.
     pub fn is_observe(bytes: &[u8]) -> bool {
         matches!(codec::variant(bytes), Some(1 | 8))
     }
-}
 
-/// The command version in which programs learned each version of the identity algorithm, beginning
-/// with version 1. An epoch is therefore built by a new version only if every node can compute it.
-const ALGORITHMS: [u16; 3] = [1, 4, 6];
-
-/// The first command version with safeguards.
-pub const SAFEGUARD_COMMANDS: u16 = 6;
-
-fn since_algorithm(version: u32) -> u16 {
-    let index = usize::try_from(version).ok().and_then(|version| version.checked_sub(1));
-    index.and_then(|index| ALGORITHMS.get(index)).copied().unwrap_or(u16::MAX)
-}
-
-impl Command for IdentityCommand {
-    type Outcome = IdentityOutcome;
-
-    fn since(&self) -> u16 {
-        match self {
-            Self::StepByVertex { .. } => 4,
-            Self::DefineWorkspace { rules, .. } | Self::BuildRules { rules, .. } => {
-                since_algorithm(rules.matching.version)
-            }
-            Self::State {
-                fact: Fact { statement: Statement::RevokeStatements(_), .. }, ..
-            } => 2,
-            Self::State { fact: Fact { statement: Statement::Safeguard(_), .. }, .. } => {
-                SAFEGUARD_COMMANDS
-            }
-            Self::EraseFact { .. } => 4,
-            Self::Observe { .. }
-            | Self::Overtake { .. }
-            | Self::State { .. }
-            | Self::UndoFact { .. }
-            | Self::Step { .. }
-            | Self::SwitchRules { .. }
-            | Self::CancelRules { .. } => 1,
-        }
-    }
-
-    fn causes(&self) -> CauseList {
+    /// The causes of what it changes in customers.
+    pub fn causes(&self) -> Causes {
         match self {
             Self::Observe { rows, .. } | Self::Overtake { rows, .. } => {
-                rows.iter().map(|row| row.causes).collect()
+                rows.iter().fold(Causes::NONE, |all, row| all.with(row.causes))
             }
             Self::State { fact: Fact { id: fact, .. }, .. } | Self::UndoFact { fact, .. }
                 if !fact.is_of_safeguard() =>
             {
-                Causes::OPERATOR.into()
+                Causes::OPERATOR
             }
             // For a step, this holds unless the group knows which command has left its work.
             Self::Step { .. }
-            | Self::StepByVertex { .. }
             | Self::State { .. }
             | Self::UndoFact { .. }
             | Self::EraseFact { .. }
-            | Self::SwitchRules { .. } => Causes::MAINTENANCE.into(),
+            | Self::SwitchRules { .. } => Causes::MAINTENANCE,
             Self::DefineWorkspace { .. } | Self::BuildRules { .. } | Self::CancelRules { .. } => {
-                CauseList::default()
+                Causes::NONE
             }
         }
     }

@@ -5,10 +5,7 @@ use std::ops::Range;
 
 use acquaint_profile::WorkspaceId;
 
-use super::{AnchorsCommand, Caused, IngestBatch, IngestMessage};
-
-/// The first command version with messages of several workspaces in one command.
-pub const JOINED_COMMANDS: u16 = 11;
+use super::{AnchorsCommand, IngestBatch, IngestMessage};
 
 /// Batches of any workspaces. The messages of a workspace keep their order.
 #[derive(Debug, Default)]
@@ -38,9 +35,8 @@ impl JoinedBatches {
         }
     }
 
-    /// The command, and the places among its outcomes. With a single workspace it is a command that
-    /// every version knows.
-    pub fn finish(mut self) -> (AnchorsCommand, OutcomePlaces) {
+    /// The command, and the places among its outcomes.
+    pub fn finish(self) -> (AnchorsCommand, OutcomePlaces) {
         let (mut of_workspaces, mut count) = (BTreeMap::new(), 0);
         for (workspace, messages) in &self.messages {
             of_workspaces.insert(*workspace, count..count + messages.len());
@@ -51,32 +47,8 @@ impl JoinedBatches {
             first + own.start..first + own.end
         };
         let of_batches = self.places.into_iter().map(in_command).collect();
-        let only = if self.messages.len() == 1 { self.messages.pop_first() } else { None };
-        let command = match only {
-            Some((workspace, messages)) => {
-                AnchorsCommand::Ingest(IngestBatch { workspace, messages })
-            }
-            None => AnchorsCommand::IngestEach(self.messages),
-        };
+        let batch = |(workspace, messages)| IngestBatch { workspace, messages };
+        let command = AnchorsCommand::Ingest(self.messages.into_iter().map(batch).collect());
         (command, OutcomePlaces { of_batches, of_workspaces })
-    }
-}
-
-impl Caused<AnchorsCommand> {
-    /// The batches of a command that adds interactions, each message with its causes.
-    pub fn into_batches(self) -> Vec<IngestBatch> {
-        let mut batches = match self.command {
-            AnchorsCommand::Ingest(batch) => vec![batch],
-            AnchorsCommand::IngestEach(each) => {
-                let batch = |(workspace, messages)| IngestBatch { workspace, messages };
-                each.into_iter().map(batch).collect()
-            }
-            _ => Vec::new(),
-        };
-        let messages = batches.iter_mut().flat_map(|batch| &mut batch.messages);
-        for (place, message) in messages.enumerate() {
-            message.causes = self.causes.at(place);
-        }
-        batches
     }
 }

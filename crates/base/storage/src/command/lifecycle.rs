@@ -8,10 +8,8 @@ use std::collections::BTreeSet;
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{CLAIMANT_COMMANDS, StrandPlace, UNDO_COMMANDS};
-use crate::row::{
-    ErasureRow, ErasureSurvey, InteractionRow, RefusalSweepRow, RetentionRow, UndoRow,
-};
+use super::StrandPlace;
+use crate::row::{ErasureRow, InteractionRow, RetentionRow, UndoRow};
 use crate::{AuditClass, InteractionId};
 
 /// A command of the registry. Each can be repeated.
@@ -36,25 +34,6 @@ pub enum LifecycleCommand {
     SaveRetention(WorkspaceId, RetentionRow),
     /// Records that the undo of an import is at work in a workspace.
     AnnounceUndo(WorkspaceId, UndoRow),
-    /// Records the progress of the sweep of a workspace's refusals.
-    SaveRefusalSweep(WorkspaceId, RefusalSweepRow),
-}
-
-impl LifecycleCommand {
-    /// The command version that introduced it.
-    pub(super) fn since(&self) -> u16 {
-        match self {
-            Self::SaveErasures(rows) if rows.iter().any(ErasureRow::has_claimants) => {
-                CLAIMANT_COMMANDS
-            }
-            Self::SaveRefusalSweep(..) => CLAIMANT_COMMANDS,
-            Self::SaveErasures(rows) if rows.iter().any(|row| row.plan.survey.is_some()) => {
-                ErasureSurvey::COMMANDS
-            }
-            Self::AnnounceUndo(..) => UNDO_COMMANDS,
-            _ => 4,
-        }
-    }
 }
 
 /// A trace of an erased person in the registry.
@@ -90,14 +69,6 @@ pub struct Revise {
     pub revisions: Vec<Revision>,
     /// The strands whose retraction identity has applied. Their empty rows are deleted.
     pub retracted: Vec<StrandPlace>,
-}
-
-impl Revise {
-    /// The command version that introduced it.
-    pub(super) fn since(&self) -> u16 {
-        let withdraws = self.revisions.iter().any(|revision| revision.edit == Edit::Withdraw);
-        if withdraws { UNDO_COMMANDS } else { 4 }
-    }
 }
 
 /// A change of the [hold](crate::row::Hold) of an anchor. It can be repeated.

@@ -4,12 +4,12 @@
 //!   the same rows on every replica.
 //! - A refusal is an outcome and is the same on every replica. Any other failure (an IO error)
 //!   stops the node.
-//! - Commands and outcomes are stored types: a newer program must read older logs.
+//! - Commands and outcomes are stored types. A command that a later release adds has a version, and
+//!   is proposed only when every node can apply it.
 
 mod anchors;
 mod annotate;
 mod annotator;
-mod caused;
 mod configured_keys;
 mod identity;
 mod joined;
@@ -21,24 +21,25 @@ pub use anchors::{
     REEMIT_STRANDS_MAX, REVOCATIONS_MAX, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, ReemitStrands,
     RevokeMessage, RevokeStatements, StrandPlace,
 };
-pub use annotate::{ANNOTATION_COMMANDS, Annotate, Original};
+pub use annotate::{Annotate, Original};
 pub use annotator::{AnnotatorChange, AnnotatorReport, AnnotatorRow, HistoryPass, TextCounts};
-pub use caused::{CAUSE_COMMANDS, Caused};
 pub use configured_keys::{ConfiguredKey, ConfiguredKeys};
-pub use identity::{
-    IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
-};
-pub use joined::{JOINED_COMMANDS, JoinedBatches, OutcomePlaces};
+pub use identity::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
+pub use joined::{JoinedBatches, OutcomePlaces};
 pub use lifecycle::{ChangeHold, Edit, HoldChange, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
-    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, CLAIMANT_COMMANDS, CLAIMS_COMMANDS, COMMANDS,
-    COMPUTED_COMMANDS, CONNECTOR_COMMANDS, DeliveryChange, EDITION_COMMANDS, LAYOUT_COMMANDS,
-    NODES_MAX, PERSONALIZATION_COMMANDS, RegistryCommand, RegistryOutcome, THING_COMMANDS,
-    TRAIT_RULE_COMMANDS, UNDO_COMMANDS, WebhookReport,
+    AuditLimits, AuditRecord, DeliveryChange, NODES_MAX, RegistryCommand, RegistryOutcome,
+    WebhookReport,
 };
 
 use crate::codec::Stored;
-use crate::row::CauseList;
+
+/// The command version that every program with this store format can apply.
+pub const FIRST_COMMANDS: u16 = 12;
+/// The newest command version that this program can apply. New commands are proposed only when
+/// every node of the cluster can apply them: see [`Command::since`] and
+/// [`RegistryCommand::AllowCommands`].
+pub const COMMANDS: u16 = 12;
 
 /// A command in the log of a group.
 pub trait Command: Stored {
@@ -47,10 +48,7 @@ pub trait Command: Stored {
 
     /// The command version that introduced this command. Every program with that version can apply
     /// it. A command that gets an additional meaning counts as a new one.
-    fn since(&self) -> u16;
-
-    /// The causes of what it changes in customers. A log has them from [`CAUSE_COMMANDS`] on.
-    fn causes(&self) -> CauseList {
-        CauseList::default()
+    fn since(&self) -> u16 {
+        FIRST_COMMANDS
     }
 }

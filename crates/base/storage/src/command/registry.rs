@@ -8,11 +8,12 @@ use serde::{Deserialize, Serialize};
 use super::Command;
 use crate::{
     AuditClass, KeyDigest, SlotMap,
+    codec::Stored,
     row::{
-        AccessKeyRow, AttemptsRow, AuditRow, DeadLetterRow, ExperienceRow, FeedCursor,
-        FirstAccessKeyRow, FirstStandingsRow, FirstTransitionsRow, MemberRow, PendingMessage,
-        QuotasRow, SourceRow, StandingsRow, StoryRules, SubscriptionRow, TransitionsRow,
-        WebhookAttempt, WebhookFailure, WebhookRow, WebhookSecret, WorkspaceRow, stored,
+        AccessKeyRow, AuditRow, DeadLetterRow, ExperienceRow, FeedCursor, MemberRow,
+        PendingMessage, QuotasRow, SourceRow, StandingsRow, StoryRules, SubscriptionRow,
+        TransitionsRow, WebhookAttempt, WebhookFailure, WebhookRow, WebhookSecret, WorkspaceRow,
+        stored,
     },
 };
 
@@ -21,18 +22,19 @@ use crate::{
 pub enum RegistryCommand {
     /// Adds a workspace. An existing workspace must be identical.
     DefineWorkspace(WorkspaceRow),
-    /// Replaces all access keys. Programs of the time when the configuration had the keys proposed
-    /// it.
-    SetAccessKeys(Vec<(KeyDigest, FirstAccessKeyRow)>),
     /// Sets the slot map. An existing one must be identical or have a smaller version.
     SetSlotMap(SlotMap),
-    /// Admits a node that will join the cluster. The log index of this command becomes the node's
-    /// id.
+    /// Admits a node that will join the cluster, with a one-time token that it must present. The log
+    /// index of this command becomes the node's id.
     Admit {
         /// The address for other nodes.
         peer_address: String,
         /// The address for clients.
         http_address: String,
+        /// The key of the token.
+        key: [u8; 32],
+        /// The time after which the token is refused, in milliseconds since 1970.
+        expires_ms: i64,
     },
     /// Reports the start of a node with its addresses and program version. Also adds the first node
     /// of a cluster.
@@ -82,17 +84,6 @@ pub enum RegistryCommand {
         workspace: WorkspaceId,
         /// The new quotas.
         quotas: QuotasRow,
-    },
-    /// Admits a node as [`Admit`](Self::Admit) does, with a one-time token that it must present.
-    AdmitWithToken {
-        /// The address for other nodes.
-        peer_address: String,
-        /// The address for clients.
-        http_address: String,
-        /// The key of the token.
-        key: [u8; 32],
-        /// The time after which the token is refused, in milliseconds since 1970.
-        expires_ms: i64,
     },
     /// Binds a node to the name in its certificate. A new node uses its token up with this.
     BindCertificate {
@@ -222,9 +213,9 @@ pub enum RegistryCommand {
         /// The number that the last transitions must have.
         after: u64,
         /// The transitions.
-        rows: Vec<FirstTransitionsRow>,
+        rows: Vec<TransitionsRow>,
         /// The new standings by profile id.
-        standings: Vec<(IdentifierId, FirstStandingsRow)>,
+        standings: Vec<(IdentifierId, StandingsRow)>,
     },
     /// Adds a webhook for the triggers of segments.
     SubscribeWebhook {
@@ -259,17 +250,6 @@ pub enum RegistryCommand {
     },
     /// Records the backup of the cluster, or that it has none any more.
     SetBackup(Option<crate::row::BackupRow>),
-    /// Does the same as [`RecordTransitions`](Self::RecordTransitions), with the audiences.
-    RecordAudiences {
-        /// The workspace.
-        workspace: WorkspaceId,
-        /// The number that the last transitions must have.
-        after: u64,
-        /// The transitions.
-        rows: Vec<TransitionsRow>,
-        /// The new standings by profile id.
-        standings: Vec<(IdentifierId, StandingsRow)>,
-    },
     /// Replaces a workspace's rules for traits.
     SetTraitRules {
         /// The workspace.
@@ -362,32 +342,6 @@ pub struct AuditLimits {
     pub bytes_max: u64,
 }
 
-/// The newest command version that this program can apply. New commands are proposed only when
-/// every node of the cluster can apply them: see [`Command::since`] and
-/// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 11;
-/// The first command version with layouts.
-pub const LAYOUT_COMMANDS: u16 = 5;
-/// The first command version with the audiences of segments.
-pub const AUDIENCE_COMMANDS: u16 = 6;
-/// The first command version with the second edition of readings, and with time zones.
-pub const EDITION_COMMANDS: u16 = 7;
-/// The first command version with the undo of imports.
-pub const UNDO_COMMANDS: u16 = 8;
-/// The first command version with connectors and vendor ids.
-pub const CONNECTOR_COMMANDS: u16 = 9;
-/// The first command version with computed traits.
-pub const COMPUTED_COMMANDS: u16 = 10;
-/// The first command version with rules for traits.
-pub const TRAIT_RULE_COMMANDS: u16 = 10;
-/// The first command version with the sweep of refusals, and with the claimants of an erasure.
-pub const CLAIMANT_COMMANDS: u16 = 11;
-/// The first command version with `claims` in conditions.
-pub const CLAIMS_COMMANDS: u16 = 11;
-/// The first command version with messages that are stored under the ids of things.
-pub const THING_COMMANDS: u16 = 11;
-/// The first command version with tokens that demand proof, and with `unless` in computed traits.
-pub const PERSONALIZATION_COMMANDS: u16 = 11;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -410,55 +364,13 @@ pub enum RegistryOutcome {
     UnknownNode,
 }
 
-stored!(RegistryCommand, RegistryOutcome);
+stored!(RegistryOutcome);
+
+impl Stored for RegistryCommand {
+    const NAME: &'static str = "RegistryCommand";
+    const VERSION: u8 = 3;
+}
 
 impl Command for RegistryCommand {
     type Outcome = RegistryOutcome;
-
-    fn since(&self) -> u16 {
-        match self {
-            Self::DefineWorkspace(_)
-            | Self::SetAccessKeys(_)
-            | Self::SetSlotMap(_)
-            | Self::Admit { .. }
-            | Self::Announce { .. }
-            | Self::SetDraining { .. }
-            | Self::Forget { .. }
-            | Self::AllowCommands(_)
-            | Self::SetOrderSources { .. }
-            | Self::SeeServerOrder { .. }
-            | Self::CountMessages { .. }
-            | Self::SetQuotas { .. }
-            | Self::AdmitWithToken { .. }
-            | Self::BindCertificate { .. }
-            | Self::ImportAccessKeys(_)
-            | Self::ConfigureAccessKeys(_)
-            | Self::CreateAccessKey { .. }
-            | Self::RotateAccessKey { .. }
-            | Self::RevokeAccessKey { .. }
-            | Self::UseAccessKeys(_)
-            | Self::RecordAudit { .. }
-            | Self::PruneAudit { .. }
-            | Self::SetPrivacyPolicy { .. }
-            | Self::CreateWebhook { .. }
-            | Self::DeleteWebhook { .. }
-            | Self::ReplayWebhook { .. }
-            | Self::ReportWebhook { .. } => 1,
-            Self::ChangeDelivery { change: DeliveryChange::Record(_), .. } => AttemptsRow::COMMANDS,
-            Self::ChangeDelivery { .. } => 2,
-            Self::SetStoryRules { .. }
-            | Self::SetExperience { .. }
-            | Self::RecordTransitions { .. }
-            | Self::SubscribeWebhook { .. } => 3,
-            Self::Lifecycle(command) => command.since(),
-            Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
-            Self::SetOptOuts { .. } => 6,
-            Self::SetBackup(_) => crate::row::BackupRow::COMMANDS,
-            Self::RecordAudiences { .. } => AUDIENCE_COMMANDS,
-            Self::ChangeAnnotator { .. } => super::AnnotatorRow::COMMANDS,
-            Self::SetTraitRules { .. } => TRAIT_RULE_COMMANDS,
-            Self::SeeThing { .. } => THING_COMMANDS,
-            Self::SetConsentPurposes { .. } => COMMANDS,
-        }
-    }
 }

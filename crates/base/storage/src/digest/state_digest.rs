@@ -54,7 +54,7 @@ mod tests {
             for &(number, index, value) in rows {
                 let group = GroupId::Anchors(number);
                 let mut batch = store.batch(group);
-                let key = Key::Change { group, index, seq: 0 };
+                let key = Key::Outbox { group, index, seq: 0 };
                 batch.put(&key, &FeedPosition { index, seq: value });
                 batch.commit().unwrap();
             }
@@ -75,11 +75,11 @@ mod tests {
         let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
         let mut batch = store.batch(group);
         for index in 0..100_000 {
-            batch.put(&Key::Change { group, index, seq: 0 }, &FeedPosition { index, seq: 1 });
+            batch.put(&Key::Outbox { group, index, seq: 0 }, &FeedPosition { index, seq: 1 });
         }
         batch.commit().unwrap();
         store.flush().unwrap();
-        let cached = || store.property("data", "rocksdb.block-cache-usage").unwrap().unwrap();
+        let cached = || store.property("packs", "rocksdb.block-cache-usage").unwrap().unwrap();
         let before = cached();
         assert_eq!(store.view().digest(group, &map).unwrap().rows, 100_000);
         assert!(cached() < before + (64 << 10), "{before} bytes became {}", cached());

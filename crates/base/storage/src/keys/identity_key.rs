@@ -26,7 +26,6 @@ const RULES: u8 = b'm';
 pub(crate) const VIA: u8 = b'n';
 const ATTRIBUTION: u8 = b'o';
 const REVOKED: u8 = b'p';
-// `q` is retired.
 const EPOCHS: u8 = b'r';
 pub(crate) const EXTENT: u8 = b's';
 const PENDING_COUNT: u8 = b't';

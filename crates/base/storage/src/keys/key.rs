@@ -9,12 +9,9 @@
 //!                                     s strand            workspace anchor strand
 //!                                     x of a strand       workspace anchor strand time row
 //!                                     z rollup overflow   workspace anchor day
-//! 0x1000 | k       identity-k         f profile feed
-//!                                     g identity graph    workspace epoch row
-//!                                     p profile change    index seq
+//! 0x1000 | k       identity-k         g identity graph    workspace epoch row
 //!                                     w watermark         group
 //! 0x2000 | k       anchors-k          b stored bytes      workspace
-//!                                     c change            index seq
 //!                                     e fence
 //!                                     f refolds
 //!                                     l slots
@@ -48,7 +45,6 @@
 //!   flipped.
 //! - Keys contain hashes, never a plain identifier, name or access key.
 //! - The rows of section 0x4000 belong to no group: snapshots, installs and digests leave them out.
-//! - The letter of a retired kind stays reserved in [`RETIRED_KINDS`] and is never reused.
 
 use acquaint_identity::{RowKey, SourceId};
 use acquaint_profile::reading::Shelf;
@@ -58,9 +54,6 @@ use super::{
     AuditClass, InteractionId, KeyDigest, MessageHash, NameHash, identity_key, key_bytes::KeyWriter,
 };
 use crate::{GroupId, Slot};
-
-/// The letters of retired kinds, which must not be reused.
-pub const RETIRED_KINDS: &[u8] = &[];
 
 /// The key of a row.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,9 +101,6 @@ pub enum Key {
     },
     /// The second row of a large rollup.
     RollupOverflow { slot: Slot, workspace: WorkspaceId, anchor: IdentifierId, day: Option<Day> },
-    /// Retired: the replicated change feed of an anchors group. The feed is local to a node now:
-    /// see [`Key::FeedEntry`].
-    Change { group: GroupId, index: u64, seq: u32 },
     /// Evidence to be delivered to the identity group.
     Outbox { group: GroupId, index: u64, seq: u32 },
     /// The last outbox row of an anchors group that an identity group has applied.
@@ -118,10 +108,6 @@ pub enum Key {
     /// A row of a workspace's identity graph. Inputs are the same under all rules and have epoch 0;
     /// [`Key::identity`] chooses the epoch.
     Identity { group: GroupId, workspace: WorkspaceId, epoch: u32, row: RowKey },
-    /// Retired: a change of profile ids. See [`Key::FeedChange`].
-    ProfileChange { group: GroupId, workspace: WorkspaceId, number: u64 },
-    /// Retired: the extent of the profile changes of all workspaces together.
-    ProfileFeed { group: GroupId },
     /// A workspace.
     Workspace { id: WorkspaceId },
     /// The index entry from a name to its workspace.
@@ -136,8 +122,6 @@ pub enum Key {
     Source { workspace: WorkspaceId, source: SourceId, node: u64 },
     /// The slot map that an anchors group has applied.
     Slots { group: GroupId },
-    /// Retired: the extent of the profile changes of a workspace.
-    ProfileChanges { group: GroupId, workspace: WorkspaceId },
     /// The quotas of a workspace.
     Quotas { workspace: WorkspaceId },
     /// The size of a workspace's interactions in an anchors group.
@@ -197,10 +181,7 @@ pub(crate) mod kind {
     pub(crate) const STRAND_INTERACTION: u8 = b'x';
     pub(crate) const ROLLUP_OVERFLOW: u8 = b'z';
     pub(crate) const IDENTITY: u8 = b'g';
-    pub(crate) const PROFILE_CHANGE: u8 = b'p';
-    pub(crate) const PROFILE_FEED: u8 = b'f';
     pub(crate) const WATERMARK: u8 = b'w';
-    pub(crate) const CHANGE: u8 = b'c';
     pub(crate) const OUTBOX: u8 = b'o';
     pub(crate) const ACCESS_KEY: u8 = b'k';
     pub(crate) const WORKSPACE_NAME: u8 = b'n';
@@ -209,7 +190,6 @@ pub(crate) mod kind {
     pub(crate) const NODE: u8 = b'd';
     pub(crate) const SOURCE: u8 = b'u';
     pub(crate) const SLOTS: u8 = b'l';
-    pub(crate) const PROFILE_CHANGES: u8 = b'e';
     pub(crate) const QUOTAS: u8 = b'q';
     pub(crate) const STORED_BYTES: u8 = b'b';
     pub(crate) const REFOLDS: u8 = b'f';
@@ -281,9 +261,6 @@ impl Key {
                     .time(*time)
                     .bytes(&row.0)
             }
-            Self::Change { group, index, seq } => {
-                KeyWriter::group(*group, kind::CHANGE).u64(*index).u32(*seq)
-            }
             Self::Outbox { group, index, seq } => {
                 KeyWriter::group(*group, kind::OUTBOX).u64(*index).u32(*seq)
             }
@@ -294,10 +271,6 @@ impl Key {
                 let writer = KeyWriter::group(*group, kind::IDENTITY).u32(workspace.0).u32(*epoch);
                 identity_key::write(row, writer)
             }
-            Self::ProfileChange { group, workspace, number } => {
-                KeyWriter::group(*group, kind::PROFILE_CHANGE).u32(workspace.0).u64(*number)
-            }
-            Self::ProfileFeed { group } => KeyWriter::group(*group, kind::PROFILE_FEED),
             Self::Workspace { id } => {
                 KeyWriter::group(GroupId::Registry, kind::WORKSPACE).u32(id.0)
             }
@@ -324,9 +297,6 @@ impl Key {
             Self::Refolds { group } => KeyWriter::group(*group, kind::REFOLDS),
             Self::RefoldSums { group } => KeyWriter::group(*group, kind::REFOLD_SUMS),
             Self::Slots { group } => KeyWriter::group(*group, kind::SLOTS),
-            Self::ProfileChanges { group, workspace } => {
-                KeyWriter::group(*group, kind::PROFILE_CHANGES).u32(workspace.0)
-            }
             Self::Quotas { workspace } => {
                 KeyWriter::group(GroupId::Registry, kind::QUOTAS).u32(workspace.0)
             }

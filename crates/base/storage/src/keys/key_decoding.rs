@@ -76,9 +76,6 @@ impl Key {
         reader: &mut KeyReader<'_>,
     ) -> Result<Self, &'static str> {
         match (group, kind) {
-            (GroupId::Anchors(_), kind::CHANGE) => {
-                Ok(Self::Change { group, index: reader.u64()?, seq: reader.u32()? })
-            }
             (GroupId::Anchors(_), kind::OUTBOX) => {
                 Ok(Self::Outbox { group, index: reader.u64()?, seq: reader.u32()? })
             }
@@ -94,14 +91,6 @@ impl Key {
                 }
                 Ok(Self::Identity { group, workspace, epoch, row })
             }
-            (GroupId::Identity(_), kind::PROFILE_CHANGE) => {
-                let (workspace, number) = (WorkspaceId(reader.u32()?), reader.u64()?);
-                Ok(Self::ProfileChange { group, workspace, number })
-            }
-            (GroupId::Identity(_), kind::PROFILE_CHANGES) => {
-                Ok(Self::ProfileChanges { group, workspace: WorkspaceId(reader.u32()?) })
-            }
-            (GroupId::Identity(_), kind::PROFILE_FEED) => Ok(Self::ProfileFeed { group }),
             (GroupId::Registry, kind::WORKSPACE) => {
                 Ok(Self::Workspace { id: WorkspaceId(reader.u32()?) })
             }

@@ -21,11 +21,6 @@ pub struct KeyRange {
 }
 
 impl KeyRange {
-    /// All interactions of a slot, of every workspace.
-    pub fn slot_interactions(slot: Slot) -> Self {
-        Self::prefix(KeyWriter::section(slot.number(), kind::INTERACTION))
-    }
-
     /// The interactions of a workspace in a slot.
     pub fn workspace_interactions(slot: Slot, workspace: WorkspaceId) -> Self {
         Self::prefix(KeyWriter::section(slot.number(), kind::INTERACTION).u32(workspace.0))
@@ -113,6 +108,11 @@ impl KeyRange {
         Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::STRAND, workspace, anchor))
     }
 
+    /// The strands of a slot, of every workspace.
+    pub fn slot_strands(slot: Slot) -> Self {
+        Self::prefix(KeyWriter::section(slot.number(), kind::STRAND))
+    }
+
     /// The strands of a workspace in a slot.
     pub fn workspace_strands(slot: Slot, workspace: WorkspaceId) -> Self {
         Self::prefix(KeyWriter::section(slot.number(), kind::STRAND).u32(workspace.0))
@@ -131,11 +131,6 @@ impl KeyRange {
             KeyWriter::anchor(slot, kind::STRAND_INTERACTION, workspace, anchor).bytes(&strand.0)
         };
         Self::between(of_strand, from, to)
-    }
-
-    /// The retired change feed of an anchors group.
-    pub fn changes(group: GroupId) -> Self {
-        Self::prefix(KeyWriter::group(group, kind::CHANGE))
     }
 
     /// The outbox of an anchors group.
@@ -158,11 +153,6 @@ impl KeyRange {
         let epoch = if prefix.is_input() { INPUTS } else { epoch };
         let writer = KeyWriter::group(group, kind::IDENTITY).u32(workspace.0).u32(epoch);
         Self::prefix(writer.bytes(&identity_key::prefix(prefix)))
-    }
-
-    /// The retired profile changes of an identity group.
-    pub fn profile_changes(group: GroupId) -> Self {
-        Self::prefix(KeyWriter::group(group, kind::PROFILE_CHANGE))
     }
 
     /// All rows derived under the rules of an epoch.

@@ -43,16 +43,11 @@ impl fmt::Display for Key {
             Self::Aliases { group, workspace } => {
                 write!(f, "{group} aliases workspace={workspace}")
             }
-            Self::Change { group, index, seq } => write!(f, "{group} change {index}.{seq}"),
             Self::Outbox { group, index, seq } => write!(f, "{group} outbox {index}.{seq}"),
             Self::Watermark { identity, from } => write!(f, "{identity} watermark of {from}"),
             Self::Identity { group, workspace, epoch, row } => {
                 write!(f, "{group} graph workspace={workspace} epoch={epoch} {row:?}")
             }
-            Self::ProfileChange { group, workspace, number } => {
-                write!(f, "{group} profile change workspace={workspace} {number}")
-            }
-            Self::ProfileFeed { group } => write!(f, "{group} profile feed"),
             Self::Workspace { id } => write!(f, "registry workspace {id}"),
             Self::WorkspaceName { name } => write!(f, "registry workspace name {name}"),
             Self::AccessKey { digest } => write!(f, "registry access key {digest}"),
@@ -68,9 +63,6 @@ impl fmt::Display for Key {
             Self::Refolds { group } => write!(f, "{group} refolds"),
             Self::RefoldSums { group } => write!(f, "{group} refold sums"),
             Self::Slots { group } => write!(f, "{group} slots"),
-            Self::ProfileChanges { group, workspace } => {
-                write!(f, "{group} profile changes workspace={workspace}")
-            }
             Self::Quotas { workspace } => write!(f, "registry quotas workspace={workspace}"),
             Self::StoredBytes { group, workspace } => {
                 write!(f, "{group} stored bytes workspace={workspace}")

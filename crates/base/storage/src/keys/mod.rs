@@ -15,7 +15,7 @@ mod meta_key;
 pub(crate) mod treatment;
 
 pub use audit_class::AuditClass;
-pub use key::{Key, RETIRED_KINDS};
+pub use key::Key;
 pub use key_hash::{InteractionId, KeyDigest, MessageHash, NameHash};
 pub use key_range::KeyRange;
 pub use meta_key::{LogMeta, StateMeta};

@@ -46,22 +46,18 @@ impl Key {
             | Self::DeadLetter { .. }
             | Self::Transitions { .. } => Treatment::Blanked,
             Self::Seen { .. }
-            | Self::Change { .. }
-            | Self::ProfileChange { .. }
             | Self::Refolds { .. }
             | Self::FeedChange { .. }
             | Self::AuditedCustomer { .. }
             | Self::Erasure { .. }
             | Self::Fence { .. } => Treatment::Hashes,
             Self::Watermark { .. }
-            | Self::ProfileFeed { .. }
             | Self::Workspace { .. }
             | Self::WorkspaceName { .. }
             | Self::AccessKey { .. }
             | Self::Setting { .. }
             | Self::Node { .. }
             | Self::Slots { .. }
-            | Self::ProfileChanges { .. }
             | Self::Quotas { .. }
             | Self::StoredBytes { .. }
             | Self::Aliases { .. }

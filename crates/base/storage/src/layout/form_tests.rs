@@ -1,4 +1,4 @@
-//! The forms of records: marks against a map of rows, and the frozen records of each format.
+//! The forms of records: marks against a map of rows, and the frozen records.
 
 #![allow(clippy::unwrap_used)]
 
@@ -11,7 +11,6 @@ use proptest::test_runner::RngSeed;
 use rocksdb::IteratorMode;
 
 use super::tests::{Changes, Model, TABLES, check, key, options, stage};
-use super::{Forms, Pack};
 use crate::row::{SeenRow, StrandInteractionRow};
 use crate::store::engine::{PACKS, STATE, family};
 use crate::*;
@@ -100,60 +99,38 @@ fn a_message_adds_one_short_mark_to_its_head_until_they_spill() {
     assert_eq!(store.count_records().unwrap(), 1 + 2 * 10);
 }
 
-/// Rows of every table. From format 3 on they have messages with marks, and every word of the
-/// dictionary.
-fn frozen_rows(format: u32) -> Changes {
+/// Rows of every table, messages with marks, and every word of the dictionary.
+fn frozen_rows() -> Changes {
     let value = |table, number| vec![table; if (table, number) == (7, 1) { 1_100 } else { 130 }];
     let rows = (0..TABLES).flat_map(|t| [0, 1].map(|n| (key(t, 1, 7, n), Some(value(t, n)))));
     let mut rows = Vec::from_iter(rows);
-    if format >= 3 {
-        rows.extend((0..5).flat_map(|n| rows_of(n, n % 2, TIMES[usize::from(n)], n == 1)));
-        rows.push((key(0, 1, 7, 2), Some(compact::sample_of_every_code())));
-    }
+    rows.extend((0..5).flat_map(|n| rows_of(n, n % 2, TIMES[usize::from(n)], n == 1)));
+    rows.push((key(0, 1, 7, 2), Some(compact::sample_of_every_code())));
     rows
 }
 
 #[test]
-fn the_frozen_records_of_each_format_hold_their_rows() {
-    for format in [2, 3] {
-        let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
-        let store = Store::open(&options(directory.path())).unwrap();
-        let batch = stage(&store, &mut model, frozen_rows(format));
-        let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").unwrap();
-        let path = Path::new(&crate_dir).join(format!("tests/frozen/records-{format}.txt"));
-        if !path.exists() && std::env::var_os("ACQUAINT_TEST_FREEZE").is_some() {
-            batch.commit().unwrap();
-            let mut text = String::new();
-            for name in STATE {
-                for (key, value) in records(&store, name) {
-                    let [key, value] = [key, value].map(|bytes| HEXLOWER.encode(&bytes));
-                    text += &format!("{name}:{key} {value}\n");
-                }
-            }
-            std::fs::write(&path, text).unwrap();
-        }
-        for line in std::fs::read_to_string(path).unwrap().lines() {
-            let parts: Vec<&str> = line.split([':', ' ']).collect();
-            let [key, record] = [1, 2].map(|at| HEXLOWER.decode(parts[at].as_bytes()).unwrap());
-            store.db().put_cf(store.db().cf_handle(parts[0]).unwrap(), &key, &record).unwrap();
-            // A snapshot has what a program of format 2 would have written.
-            let compact = Forms::default().compact(parts[0], &key, &record).unwrap().to_vec();
-            let plain = Forms::default().plain(parts[0], &key, &compact).unwrap().into_owned();
-            assert!(format > 2 || plain == record, "{line}");
-        }
-        check(&store.view(), &model, &[]);
-    }
-}
-
-#[test]
-fn a_snapshot_has_rows_in_place_of_marks() {
+fn the_frozen_records_hold_their_rows() {
     let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
     let store = Store::open(&options(directory.path())).unwrap();
-    stage(&store, &mut model, rows_of(1, 1, TIMES[0], false).into()).commit().unwrap();
-    let (key, record) = records(&store, PACKS).remove(0);
-    let plain = Forms::default().plain(PACKS, &key, &record).unwrap().into_owned();
-    assert_eq!(plain[0], 1);
-    let pack = Pack::decode(&key, &plain).unwrap();
-    assert!(pack.rows().map(|row| row.value).eq(model.values().map(Vec::as_slice)));
-    assert_eq!(Forms::default().compact(PACKS, &key, &plain).unwrap(), &record[..]);
+    let batch = stage(&store, &mut model, frozen_rows());
+    let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").unwrap();
+    let path = Path::new(&crate_dir).join("tests/frozen/records.txt");
+    if std::env::var_os("ACQUAINT_TEST_FREEZE").is_some() {
+        batch.commit().unwrap();
+        let mut text = String::new();
+        for name in STATE {
+            for (key, value) in records(&store, name) {
+                let [key, value] = [key, value].map(|bytes| HEXLOWER.encode(&bytes));
+                text += &format!("{name}:{key} {value}\n");
+            }
+        }
+        std::fs::write(&path, text).unwrap();
+    }
+    for line in std::fs::read_to_string(path).unwrap().lines() {
+        let parts: Vec<&str> = line.split([':', ' ']).collect();
+        let [key, record] = [1, 2].map(|at| HEXLOWER.decode(parts[at].as_bytes()).unwrap());
+        store.db().put_cf(store.db().cf_handle(parts[0]).unwrap(), key, record).unwrap();
+    }
+    check(&store.view(), &model, &[]);
 }

@@ -31,7 +31,7 @@ const BEFORE_TIME: [u8; 2] = [0, 0xFD];
 
 /// A message of an anchor.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Mark([u8; MARK_BYTES]);
+pub(super) struct MessageMark([u8; MARK_BYTES]);
 
 /// The rows of a mark.
 pub(super) struct MarkRows {
@@ -44,7 +44,7 @@ pub(super) fn stand_for(table: u8) -> bool {
     table == SEEN || table == STRAND_INTERACTION
 }
 
-impl Mark {
+impl MessageMark {
     /// The marks in the value of their row.
     pub(super) fn all(value: &[u8]) -> impl ExactSizeIterator<Item = Self> {
         value.as_chunks().0.iter().copied().map(Self)
@@ -111,10 +111,10 @@ impl MarkRows {
 pub(super) fn take_marks(rows: &mut Vec<PackedRow<'_>>) -> Vec<u8> {
     let (mut marks, mut at) = (Vec::new(), rows.partition_point(|row| row.table < SEEN));
     while let Some(&seen) = rows.get(at).filter(|row| row.table == SEEN) {
-        let partner = |(mark, own): (Mark, MarkRows)| {
+        let partner = |(mark, own): (MessageMark, MarkRows)| {
             Some((mark, rows.iter().rposition(|row| *row == own.of_strand())?))
         };
-        let Some((mark, partner)) = Mark::of(seen).and_then(partner) else {
+        let Some((mark, partner)) = MessageMark::of(seen).and_then(partner) else {
             at += 1;
             continue;
         };

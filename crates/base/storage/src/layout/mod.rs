@@ -14,14 +14,13 @@
 //! - The layout is local to a node. Readers, digests and backups see rows, so two replicas may
 //!   spill differently, and the limits can change without a migration.
 
-mod conversion;
 #[cfg(test)]
 mod form_tests;
 mod history;
+mod load;
 mod marks;
 mod pack;
 mod place;
-mod plain;
 mod reader;
 #[cfg(test)]
 mod tests;
@@ -30,8 +29,7 @@ mod writer;
 
 #[cfg(test)]
 pub(crate) use pack::Pack;
-pub(crate) use place::{Layout, PROGRESS_KEY, ShortKey, owner_of, owner_of_range};
-pub(crate) use plain::Forms;
-pub use plain::expanded_record;
+pub use pack::expanded_record;
+pub(crate) use place::{ShortKey, owner_of, owner_of_range};
 pub(crate) use reader::{Reader, Records};
 pub(crate) use writer::{Changed, write_rows};

@@ -1,23 +1,22 @@
 //! The value of a pack. Frozen.
 //!
 //! ```text
-//! record version (1), then in version 1 the pack, and in version 2 its compact form
+//! record version (1), then the compact form of the pack
 //! pack   spilled tables (4: a bit for each letter), rows in the order of their keys
 //! row    table (1), length (1) and rest of the key, length + 1 (LEB128) and value
 //! ```
 //!
 //! The length 0 stands for the value of the row before. So an anchor with one day has its rollup
-//! once. In version 2, [marks](super::marks) stand for most rows of messages.
+//! once. [Marks](super::marks) stand for most rows of messages.
 
 use std::sync::Arc;
 
-use super::marks::{self, MARK_BYTES, MARKS, Mark};
+use super::marks::{self, MARK_BYTES, MARKS, MessageMark};
 use super::place::{Place, is_pinned};
 use crate::Error;
-use crate::compact::{Compactor, expand};
+use crate::compact::{COMPACT, Compactor, expand};
 
-const PLAIN: u8 = 1;
-pub(super) const VERSION: u8 = 2;
+const VERSION: u8 = 2;
 const HEADER_BYTES: usize = 4;
 
 /// A checked pack, or its absence. Clones share the bytes.
@@ -54,12 +53,11 @@ impl Pack {
             version: record.first().copied().unwrap_or_default(),
             message: message.to_owned(),
         };
-        let mut buffer = Vec::new();
-        let bytes = match record {
-            [PLAIN, bytes @ ..] => bytes,
-            [VERSION, codes @ ..] => expand(key, codes, &mut buffer)?,
-            _ => return Err(broken("expected version 1 or 2")),
+        let [VERSION, codes @ ..] = record else {
+            return Err(broken(&format!("expected version {VERSION}")));
         };
+        let mut buffer = Vec::new();
+        let bytes = expand(key, codes, &mut buffer)?;
         let after_header = bytes.get(HEADER_BYTES..).ok_or_else(|| broken("it has no header"))?;
         let mut rows = Rows { bytes: after_header, previous: None };
         let is_whole =
@@ -73,11 +71,6 @@ impl Pack {
     /// The value of its record, or `None` if it is absent.
     pub(crate) fn record<'a>(&self, key: &[u8], compactor: &'a mut Compactor) -> Option<&'a [u8]> {
         Some(compactor.compact(VERSION, key, self.0.as_deref()?))
-    }
-
-    /// The value of its record in version 1.
-    pub(super) fn plain_record(&self) -> Vec<u8> {
-        [&[PLAIN], self.without_marks().bytes()].concat()
     }
 
     /// Like [`Pack::encode`], with marks in place of the rows for which they can stand.
@@ -141,8 +134,8 @@ impl Pack {
         rows.filter(move |row| row.table == table)
     }
 
-    pub(super) fn marks(&self) -> impl ExactSizeIterator<Item = Mark> {
-        Mark::all(self.rows_of(MARKS).next().map_or(&[], |row| row.value))
+    pub(super) fn marks(&self) -> impl ExactSizeIterator<Item = MessageMark> {
+        MessageMark::all(self.rows_of(MARKS).next().map_or(&[], |row| row.value))
     }
 
     /// Whether a mark can stand for this row.
@@ -200,6 +193,16 @@ impl<'a> Iterator for Rows<'a> {
         (self.bytes, self.previous) = (bytes, Some(value));
         Some(PackedRow { table, rest, value })
     }
+}
+
+/// The expanded bytes of a compact record of any column family, for a search of files. A damaged
+/// record gives the part before the damage, and most other records give nothing.
+pub fn expanded_record(key: &[u8], record: &[u8]) -> Vec<u8> {
+    let [COMPACT | VERSION, codes @ ..] = record else { return Vec::new() };
+    let mut buffer = Vec::new();
+    // The buffer has the key, and all that was expanded before an error.
+    let _ = expand(key, codes, &mut buffer);
+    buffer.split_off(key.len())
 }
 
 /// A number of up to five bytes, and the bytes after it.

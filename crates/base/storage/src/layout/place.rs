@@ -5,26 +5,13 @@ use std::ops::Deref;
 use super::marks::{OF_STRAND_BYTES, SEEN_BYTES};
 use crate::KeyRange;
 use crate::keys::{identity_key as graph, kind};
-use crate::store::engine::{FLAT, HISTORY, ROWS};
+use crate::store::engine::{HISTORY, ROWS};
 
 /// The upper four bits of the sections.
 const SLOTS: u8 = 0;
 const IDENTITY: u8 = 1;
 const ANCHORS: u8 = 2;
 const LOCAL: u8 = 4;
-
-/// The key of the progress of a conversion. It is among the packs, which an earlier program
-/// deletes first when it begins the conversion again.
-pub(crate) const PROGRESS_KEY: &[u8] = b"\xFF\xFFconversion";
-
-/// The layout of a store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Layout {
-    /// Format 1: every row is a record of one column family.
-    Flat,
-    /// Formats 2 and 3.
-    Packed,
-}
 
 /// A kind of pack. Its keys are those of its rows, up to the id and without the table.
 #[derive(Debug)]
@@ -145,32 +132,29 @@ pub(crate) struct Place<'k> {
     pub(super) rest: &'k [u8],
 }
 
-impl Layout {
+impl<'k> Place<'k> {
     /// `None` for a row that is always loose.
-    pub(super) fn place(self, key: &[u8]) -> Option<Place<'_>> {
-        let shape = Shape::of(key).filter(|_| self == Self::Packed)?;
+    pub(super) fn of(key: &'k [u8]) -> Option<Self> {
+        let shape = Shape::of(key)?;
         let table = *key.get(shape.scope_bytes)?;
         shape.bytes_max(table)?;
         let pack = shape.pack_key(key)?;
         let rest = &key[shape.prefix_bytes()..];
         (rest.len() <= usize::from(u8::MAX)).then_some(Place { shape, pack, table, rest })
     }
+}
 
-    /// The column family of a loose row. It is the same for all rows of a table.
-    pub(super) fn family(self, key: &[u8]) -> &'static str {
-        if self == Self::Flat {
-            return FLAT;
-        }
-        let table = key.get(table_at(key)).copied().unwrap_or_default();
-        match (key.first().map(|first| first >> 4), table) {
-            (
-                Some(SLOTS),
-                kind::INTERACTION | kind::SEEN | kind::NOTABLE | kind::STRAND_INTERACTION,
-            )
-            | (Some(IDENTITY), graph::SOURCE_STRAND)
-            | (Some(LOCAL), _) => HISTORY,
-            _ => ROWS,
-        }
+/// The column family of a loose row. It is the same for all rows of a table.
+pub(super) fn family_of(key: &[u8]) -> &'static str {
+    let table = key.get(table_at(key)).copied().unwrap_or_default();
+    match (key.first().map(|first| first >> 4), table) {
+        (
+            Some(SLOTS),
+            kind::INTERACTION | kind::SEEN | kind::NOTABLE | kind::STRAND_INTERACTION,
+        )
+        | (Some(IDENTITY), graph::SOURCE_STRAND)
+        | (Some(LOCAL), _) => HISTORY,
+        _ => ROWS,
     }
 }
 
@@ -189,7 +173,7 @@ pub(super) fn is_pinned(table: u8, rest: &[u8]) -> bool {
 pub(crate) fn owner_of(key: &[u8]) -> Option<ShortKey> {
     match key.first()? >> 4 {
         SLOTS => HEAD.pack_key(key),
-        IDENTITY => Layout::Packed.place(key).map(|place| place.pack),
+        IDENTITY => Place::of(key).map(|place| place.pack),
         _ => None,
     }
 }

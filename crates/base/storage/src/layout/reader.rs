@@ -8,11 +8,11 @@ use acquaint_priority::yield_to_lookups;
 use rocksdb::{DB, ReadOptions, ReadTier, Snapshot};
 
 use super::pack::Pack;
-use super::place::{Layout, ShortKey};
+use super::place::{Place, ShortKey, family_of};
 use crate::Error;
 use crate::compact::Expander;
 use crate::store::damage::Damage;
-use crate::store::engine::{FLAT, HISTORY, PACKS, ROWS, family};
+use crate::store::engine::{HISTORY, PACKS, ROWS, family};
 use crate::store::footprint::Changes;
 use crate::store::row_cache::{CacheKey, Cached, RowCache};
 
@@ -32,7 +32,6 @@ type Found<'f> = &'f mut dyn FnMut(usize, &[u8]) -> Result<(), Error>;
 #[derive(Clone, Copy)]
 pub(crate) struct Records<'a> {
     pub(crate) db: &'a DB,
-    pub(crate) layout: Layout,
     pub(crate) changes: &'a Changes,
     pub(crate) cache: &'a RowCache,
     pub(crate) damage: &'a Damage,
@@ -107,8 +106,8 @@ impl<'a> Reader<'a> {
         read: impl FnOnce(Option<&[u8]>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         yield_to_lookups();
-        let (records, layout) = (self.records, self.records.layout);
-        if let Some(place) = layout.place(key) {
+        let records = self.records;
+        if let Some(place) = Place::of(key) {
             let pack = self.pack(place.pack)?;
             if pack.has_mark_of(&place) {
                 return read(pack.without_marks().get(&place));
@@ -121,7 +120,7 @@ impl<'a> Reader<'a> {
         if let Some(row) = cached.and_then(|key| records.cached(key, at)) {
             return read(row.as_deref());
         }
-        let family = family(records.db, layout.family(key))?;
+        let family = family(records.db, family_of(key))?;
         let found = records.db.get_pinned_cf_opt(family, key, self.options());
         let record = found.map_err(self.records.damage.read_error("read a row"))?;
         let mut expander = Expander::default();
@@ -134,18 +133,18 @@ impl<'a> Reader<'a> {
 
     /// Calls `read` with the index and the value of each row that exists, in any order.
     pub(crate) fn get_all(&self, keys: &[Vec<u8>], read: Found<'_>) -> Result<(), Error> {
-        let (db, layout) = (self.records.db, self.records.layout);
+        let db = self.records.db;
         let mut expander = Expander::default();
         for (first, chunk) in (0..).step_by(BATCH_ROWS_MAX).zip(keys.chunks(BATCH_ROWS_MAX)) {
             self.fetch(chunk)?;
             let mut loose = Vec::new();
             for (index, key) in (first..).zip(chunk) {
-                match self.is_worth_a_batch(chunk.len()) && layout.place(key).is_none() {
-                    true => loose.push((layout.family(key), index)),
+                match self.is_worth_a_batch(chunk.len()) && Place::of(key).is_none() {
+                    true => loose.push((family_of(key), index)),
                     false => self.get(key, |row| row.map_or(Ok(()), |row| read(index, row)))?,
                 }
             }
-            for name in [FLAT, HISTORY, ROWS] {
+            for name in [HISTORY, ROWS] {
                 let indexes = || loose.iter().filter(|row| row.0 == name).map(|row| row.1);
                 if indexes().next().is_none() {
                     continue;
@@ -172,8 +171,9 @@ impl<'a> Reader<'a> {
         if !self.is_worth_a_batch(keys.len()) {
             return Ok(());
         }
-        let (db, layout, at) = (self.records.db, self.records.layout, self.at());
-        let places = keys.iter().filter_map(|key| layout.place(key));
+        let db = self.records.db;
+        let at = self.at();
+        let places = keys.iter().filter_map(|key| Place::of(key));
         let mut missing: Vec<ShortKey> = places.map(|place| place.pack).collect();
         missing.sort_unstable();
         missing.dedup();

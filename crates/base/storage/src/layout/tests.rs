@@ -1,4 +1,4 @@
-//! The layout against a map of rows: reads, spills, snapshots and conversions.
+//! The layout against a map of rows: reads, spills, and loads.
 
 #![allow(clippy::unwrap_used)]
 
@@ -8,14 +8,13 @@ use std::path::Path;
 
 use acquaint_identity::{KeyId, Rank, RowKey};
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
+use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use rocksdb::{DB, IteratorMode, SstFileWriter, WriteBatch};
+use rocksdb::IteratorMode;
 
 use super::Pack;
-use crate::keys::FORMAT_MARKER_KEY;
-use crate::store::engine::{self, FAMILIES, FLAT, META, PACKS, family};
-use crate::store::format_marker::FormatMarker;
+use crate::store::engine::{PACKS, family};
 use crate::*;
 
 pub(super) type Model = BTreeMap<Vec<u8>, Vec<u8>>;
@@ -113,21 +112,15 @@ pub(super) fn check(rows: &impl Read, model: &Model, ranges: &[(KeyRange, bool, 
     }
 }
 
-/// A store of format 1, which has the first `families` column families.
-fn write_flat(path: &Path, model: &Model, families: usize) -> DB {
-    let db = DB::open_cf(&engine::database_options(), path.join("db"), &FAMILIES[..families]);
-    let (db, marker) = (db.unwrap(), FormatMarker { format: 1, ..FormatMarker::ours() });
-    db.put_cf(family(&db, META).unwrap(), FORMAT_MARKER_KEY, codec::encode(&marker)).unwrap();
-    for (key, value) in model {
-        db.put_cf(family(&db, FLAT).unwrap(), key, value).unwrap();
-    }
-    db
-}
-
-/// Rows of every table. Those of one id spill.
-fn sample() -> Model {
-    let keys = every_key().into_iter().map(|key| key.encode());
-    keys.map(|key| (key.clone(), key.repeat(if key.contains(&7) { 40 } else { 1 }))).collect()
+/// Loads rows in pages of three.
+fn load<'a>(
+    store: &Store,
+    rows: impl IntoIterator<Item = (&'a Vec<u8>, &'a Vec<u8>)>,
+) -> Result<(), Error> {
+    let row =
+        |(key, value): (&Vec<u8>, &Vec<u8>)| (Bytes::from(key.clone()), Bytes::from(value.clone()));
+    let rows = Vec::from_iter(rows.into_iter().map(row));
+    store.load_rows(rows.chunks(3).map(|page| Ok(page.to_vec())))
 }
 
 proptest! {
@@ -140,7 +133,7 @@ proptest! {
     })]
 
     #[test]
-    fn a_converted_store_is_a_map_of_rows_and_ends_without_records(
+    fn a_loaded_store_is_a_map_of_rows_and_ends_without_records(
         first in any_changes(),
         batches in prop::collection::vec(any_changes(), 4),
         ranges in prop::collection::vec(any_range(), 40),
@@ -148,8 +141,8 @@ proptest! {
         let directory = tempfile::tempdir().unwrap();
         let first = first.into_iter().filter_map(|(key, value)| Some((key.encode(), value?)));
         let mut model: Model = first.collect();
-        write_flat(directory.path(), &model, 4);
         let store = Store::open(&options(directory.path())).unwrap();
+        load(&store, &model).unwrap();
         for (number, changes) in batches.into_iter().enumerate() {
             let (view, before) = (store.view(), model.clone());
             let batch = stage(&store, &mut model, changes);
@@ -226,95 +219,29 @@ fn a_small_anchor_is_one_record_and_a_kiosk_keeps_a_small_head() {
 }
 
 #[test]
-fn an_interrupted_conversion_begins_again() {
-    for families in 4..=FAMILIES.len() {
-        let (directory, model) = (tempfile::tempdir().unwrap(), sample());
-        let db = write_flat(directory.path(), &model, families);
-        for name in &FAMILIES[4..families] {
-            db.put_cf(family(&db, name).unwrap(), b"\0\0 of another attempt", b"").unwrap();
-        }
-        drop(db);
-        check(&Store::open(&options(directory.path()).read_only()).unwrap().view(), &model, &[]);
-        for _ in 0..2 {
-            let store = Store::open(&options(directory.path())).unwrap();
-            check(&store.view(), &model, &[]);
-            assert_eq!(store.property(FLAT, "rocksdb.total-sst-files-size").unwrap(), Some(0));
-        }
-    }
+fn a_load_beyond_its_memory_writes_the_records_of_a_batch_and_leaves_no_file() {
+    let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let [written, loaded] =
+        directories.each_ref().map(|one| Store::open(&options(one.path())).unwrap());
+    // The links of one vertex have 5 MB, and those of the next one stay in their pack.
+    let links = (0..=255).map(|number| (key(7, 0, 7, number), Some(vec![number; 20_000])));
+    let small = every_key().into_iter().map(|key| (key, Some(vec![1; 20])));
+    let mut model = Model::new();
+    stage(&written, &mut model, small.chain(links).collect()).commit().unwrap();
+    let files = || loaded.path().read_dir().unwrap().count();
+    let files_before = files();
+
+    load(&loaded, &model).unwrap();
+    check(&loaded.view(), &model, &[]);
+    assert_eq!(loaded.count_records().unwrap(), written.count_records().unwrap());
+    assert_eq!(files(), files_before);
 }
 
 #[test]
-fn a_conversion_resumes_at_each_place_of_its_progress() {
-    let noise = |number: u32| xxhash_rust::xxh3::xxh3_64(&number.to_le_bytes()).to_le_bytes();
-    let large = Vec::from_iter((0..5_000).flat_map(noise));
-    let mut model = sample();
-    model.values_mut().step_by(2).for_each(|value| value.clone_from(&large));
-    let whole = tempfile::tempdir().unwrap();
-    drop(write_flat(whole.path(), &model, FAMILIES.len()));
-    let store = Store::open(&options(whole.path())).unwrap();
-    // The log of the database has the batches of the conversion, each with its progress.
-    let updates = store.db().get_updates_since(model.len() as u64).unwrap();
-    let batches = Vec::from_iter(updates.map(|update| update.unwrap().1));
-    let has_progress = |batch: &WriteBatch| batch.data().windows(10).any(|at| at == b"conversion");
-    let batches = Vec::from_iter(batches.into_iter().take_while(has_progress));
-    assert!(batches.len() >= 3, "{}", batches.len());
-    for written in 1..=batches.len() {
-        let directory = tempfile::tempdir().unwrap();
-        let db = write_flat(directory.path(), &model, FAMILIES.len());
-        for batch in &batches[..written] {
-            db.write(WriteBatch::from_data(batch.data())).unwrap();
-        }
-        // A conversion that began again would write this first row.
-        let first = model.first_key_value().unwrap().0;
-        db.put_cf(family(&db, FLAT).unwrap(), first, b"changed").unwrap();
-        drop(db);
-        let resumed = Store::open(&options(directory.path())).unwrap();
-        check(&resumed.view(), &model, &[]);
-        assert_eq!(resumed.count_records().unwrap(), store.count_records().unwrap());
-    }
-}
-
-#[test]
-fn a_conversion_without_space_leaves_the_store_to_the_earlier_program() {
+fn a_load_refuses_rows_that_are_not_in_order() {
     let directory = tempfile::tempdir().unwrap();
-    write_flat(directory.path(), &sample(), 4);
-    let mut options = options(directory.path());
-    options.disk_space_probe = DiskSpaceProbe::new(|_| Ok((1 << 30) + 100));
-    assert!(matches!(Store::open(&options), Err(Error::NoSpaceToConvert { .. })));
-    let found = DB::list_cf(&engine::database_options(), directory.path().join("db")).unwrap();
-    assert_eq!(found.len(), 4, "{found:?}");
-}
-
-#[test]
-fn snapshots_of_both_formats_replace_the_rows_of_their_group() {
-    let (directory, slot_map) = (tempfile::tempdir().unwrap(), SlotMap::new(1));
-    let mut model = sample();
-    model.retain(|key, _| key[0] >> 4 & 1 == 0);
-    let (path, defaults) = (directory.path().join("flat.sst"), engine::database_options());
-    let mut table = SstFileWriter::create(&defaults);
-    table.open(&path).unwrap();
-    model.iter().for_each(|(key, value)| table.put(key, value).unwrap());
-    table.finish().unwrap();
-    let content = std::fs::read(path).unwrap();
-    let (name, crc32) = ("000000.sst".to_owned(), crc32fast::hash(&content));
-    let file = SnapshotFile { name, bytes: content.len() as u64, crc32, rows: model.len() as u64 };
-    let manifest =
-        Manifest { group: ANCHORS, slot_map, applied: None, membership: None, files: vec![file] };
-
-    let [first, second] = ["first", "second"].map(|name| {
-        let store = Store::open(&options(&directory.path().join(name))).unwrap();
-        let replaced = (0..6).map(|table| (key(table, 0, 7, 9), Some(vec![1; 1_500])));
-        stage(&store, &mut Model::new(), replaced.collect()).commit().unwrap();
-        stage(&store, &mut model, vec![(key(6, 0, 7, 0), Some(vec![1]))]).commit().unwrap();
-        store
-    });
-    let incoming = first.receive(manifest).unwrap();
-    incoming.write(0, 0, &content).unwrap();
-    first.install(&incoming.finish().unwrap()).unwrap();
-    check(&first.view(), &model, &[]);
-    let folder = first.snapshot_dir(ANCHORS, "packed");
-    second
-        .install(&first.checkpoint().unwrap().export(ANCHORS, &slot_map, &folder).unwrap())
-        .unwrap();
-    check(&second.view(), &model, &[]);
+    let store = Store::open(&options(directory.path())).unwrap();
+    let model = Model::from([0, 7].map(|id| (key(2, 0, id, 0).encode(), vec![1])));
+    let error = load(&store, model.iter().rev()).unwrap_err();
+    assert!(error.to_string().ends_with("not in order"), "{error}");
 }

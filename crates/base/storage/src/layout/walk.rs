@@ -10,7 +10,7 @@ use rocksdb::{DBRawIterator, ReadOptions};
 
 use super::marks;
 use super::pack::{Pack, PackedRow};
-use super::place::{Layout, Shape, table_at};
+use super::place::{Place, Shape, family_of, table_at};
 use super::reader::Reader;
 use crate::compact::Expander;
 use crate::keys::{hex, successor};
@@ -89,19 +89,17 @@ impl Reader<'_> {
 
 impl<'w> Walk<'w> {
     fn run(mut self) -> Result<(), Stop> {
-        let (layout, range) = (self.reader.records.layout, self.range);
-        if let Some(place) = layout.place(&range.from)
+        let range = self.range;
+        if let Some(place) = Place::of(&range.from)
             && range.is_within(place.shape.prefix_bytes())
         {
             let pack = self.reader.pack(place.pack)?;
             if pack.spilled().has(place.table) {
-                self.add_loose(layout.family(&range.from))?;
+                self.add_loose(family_of(&range.from))?;
             }
             self.pack(place.shape, &place.pack, &pack, place.table)?;
-        } else if layout == Layout::Flat {
-            self.add_loose(layout.family(&range.from))?;
         } else if range.is_within(table_at(&range.from) + 1) {
-            self.add_loose(layout.family(&range.from))?;
+            self.add_loose(family_of(&range.from))?;
             if let Some(shape) = Shape::of(&range.from) {
                 self.table(shape, &range.from[..=shape.scope_bytes])?;
             }

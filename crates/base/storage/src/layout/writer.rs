@@ -9,8 +9,8 @@ use rocksdb::WriteBatch;
 
 use super::marks::{MARKS, OF_STRAND_BYTES, SEEN_BYTES};
 use super::pack::{Pack, PackedRow, Tables};
-use super::place::{Layout, Place, is_pinned};
-use super::reader::{Reader, Records};
+use super::place::{Place, family_of, is_pinned};
+use super::reader::Reader;
 use crate::compact::Compactor;
 use crate::keys::kind::{SEEN, STRAND_INTERACTION};
 use crate::store::engine::{PACKS, family};
@@ -40,13 +40,12 @@ pub(crate) fn write_rows(
     changed: &Changed,
     writes: &mut WriteBatch,
 ) -> Result<Vec<(CacheKey, Cached)>, Error> {
-    let layout = reader.records.layout;
     let mut writer = Writer { reader, changed, writes, compactor: Compactor::default() };
     let (mut packed, mut cached) = (Vec::with_capacity(changed.len()), Vec::new());
     for (key, value) in changed {
         yield_to_lookups();
         let value = value.as_deref();
-        match layout.place(key) {
+        match Place::of(key) {
             Some(place) => packed.push(Change { place, key, value }),
             None => {
                 writer.set_loose(key, value)?;
@@ -80,11 +79,8 @@ fn needs_rows_of_marks(pack: &Pack, changes: &[Change<'_>]) -> bool {
 
 impl Writer<'_> {
     fn set_loose(&mut self, key: &[u8], value: Option<&[u8]>) -> Result<(), Error> {
-        let Records { db, layout, .. } = self.reader.records;
-        let family = family(db, layout.family(key))?;
+        let family = family(self.reader.records.db, family_of(key))?;
         match value {
-            // Format 1 has no compact form.
-            Some(value) if layout == Layout::Flat => self.writes.put_cf(family, key, value),
             Some(value) => self.writes.put_cf(family, key, self.compactor.record(key, value)),
             None => self.writes.delete_cf(family, key),
         }

@@ -7,12 +7,12 @@ use std::{
 };
 
 use acquaint_identity::{Contribution, Evidence, FactId};
-use acquaint_profile::rollup::{Fields, PartReader, Parts, StorySum};
-use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use acquaint_profile::rollup::{Fields, PartReader, Parts};
+use acquaint_profile::{Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
+use serde::{Deserialize, Serialize};
 
 use super::{Causes, stored};
-use crate::codec::{self, Body, Stored, broken, decode_body, decode_first, extended};
+use crate::codec::{self, Body, Stored};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -87,7 +87,7 @@ pub struct SeenRow {
 }
 
 /// The rollup of an anchor, or one of the two parts of a large one ([`crate::RollupId`]).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RollupRow {
     /// The sum of the interactions.
     pub rollup: Rollup,
@@ -103,93 +103,15 @@ impl RollupRow {
         Self { rollup, has_texts, has_overflow: false }
     }
 
-    /// Decodes only some parts of a row. One of an early version has all of them.
+    /// Decodes only some parts of a row.
     pub fn decode_parts(bytes: &[u8], reader: &PartReader) -> Result<Self, Error> {
-        let body = Body::of::<Self>(bytes).filter(|body| matches!(body.version, 3..=6));
-        let Some(mut body) = body.filter(|_| reader.parts() != Parts::ALL) else {
+        if reader.parts() == Parts::ALL {
             return codec::decode(bytes);
-        };
-        let mut rollup = reader.rollup(&mut body)?;
+        }
+        let mut body = Body::of::<Self>(bytes)?;
+        let rollup = reader.rollup(&mut body)?;
         let (has_texts, has_overflow) = body.next()?;
-        if body.version >= 4 {
-            rollup.story = reader.story(&mut body)?;
-        }
-        if body.version == 6 {
-            rollup.decisions = body.next()?;
-        }
-        if body.version >= 5 && reader.parts().traits {
-            rollup.set_precedences(body.next()?).map_err(Self::wrong)?;
-        }
         Ok(Self { rollup, has_texts, has_overflow })
-    }
-
-    fn wrong(message: &str) -> Error {
-        broken::<Self>(Self::VERSION, message.to_owned())
-    }
-
-    /// The row with a body of version 4.
-    fn with_story(
-        (rollup, has_texts, has_overflow, story): (Rollup, bool, bool, StorySum),
-    ) -> Self {
-        Self { rollup: Rollup { story, ..rollup }, has_texts, has_overflow }
-    }
-}
-
-/// Version 1 was the rollup alone. Version 2 had no overflow row, version 3 no story, version 4 no
-/// precedences, and version 5 no decisions.
-impl Stored for RollupRow {
-    const NAME: &'static str = "RollupRow";
-    const VERSION: u8 = 6;
-
-    fn version(&self) -> u8 {
-        if !self.rollup.decisions.is_empty() {
-            return Self::VERSION;
-        }
-        if self.rollup.has_precedences() {
-            return 5;
-        }
-        if self.rollup.story == StorySum::default() { 3 } else { 4 }
-    }
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        let ((rollup, has_texts), has_overflow) = match version {
-            1 => ((decode_body(Self::NAME, version, body)?, true), false),
-            2 => (decode_body(Self::NAME, version, body)?, false),
-            3 => decode_body(Self::NAME, version, body)?,
-            4 => return decode_body(Self::NAME, version, body).map(Self::with_story),
-            5 => {
-                let (earlier, precedences) = decode_body(Self::NAME, version, body)?;
-                let mut row = Self::with_story(earlier);
-                row.rollup.set_precedences(precedences).map_err(Self::wrong)?;
-                return Ok(row);
-            }
-            _ => return Err(broken::<Self>(version, "expected version 1 to 6".to_owned())),
-        };
-        Ok(Self { rollup, has_texts, has_overflow })
-    }
-}
-
-impl Serialize for RollupRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let (first, story) =
-            ((&self.rollup, self.has_texts, self.has_overflow), &self.rollup.story);
-        match self.version() {
-            3 => first.serialize(serializer),
-            4 => (first, story).serialize(serializer),
-            5 => (first, story, self.rollup.precedences()).serialize(serializer),
-            _ => (first, story, &self.rollup.decisions, self.rollup.precedences())
-                .serialize(serializer),
-        }
-    }
-}
-
-impl<'de> Deserialize<'de> for RollupRow {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (earlier, decisions, precedences) = Deserialize::deserialize(deserializer)?;
-        let mut row = Self::with_story(earlier);
-        row.rollup.decisions = decisions;
-        row.rollup.set_precedences(precedences).map_err(serde::de::Error::custom)?;
-        Ok(row)
     }
 }
 
@@ -207,57 +129,19 @@ pub struct StrandRow {
 pub struct StrandInteractionRow;
 
 /// Evidence to be delivered to the identity group.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutboxRow {
     /// The workspace.
     pub workspace: WorkspaceId,
     /// The complete evidence of one strand and source.
     pub evidence: Evidence,
-    /// The causes of its change. A row without them has version 1.
+    /// The causes of its change.
     pub causes: Causes,
-}
-
-impl Serialize for OutboxRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let causes = Some(self.causes).filter(|causes| *causes != Causes::UNNAMED);
-        extended((&self.workspace, &self.evidence), causes, serializer)
-    }
 }
 
 impl Stored for OutboxRow {
     const NAME: &'static str = "OutboxRow";
     const VERSION: u8 = 2;
-
-    fn version(&self) -> u8 {
-        if self.causes == Causes::UNNAMED { 1 } else { Self::VERSION }
-    }
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        let (workspace, evidence) = decode_first::<Self, _>(version, body)?;
-        Ok(Self { workspace, evidence, causes: Causes::UNNAMED })
-    }
-}
-
-/// The interactions that a command added.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ChangeRow {
-    /// The workspace.
-    pub workspace: WorkspaceId,
-    /// The interactions, in the order of the command.
-    pub added: Vec<Added>,
-}
-
-/// An interaction added to an anchor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Added {
-    /// The anchor.
-    pub anchor: IdentifierId,
-    /// The exact set of identifiers of the message.
-    pub strand: StrandId,
-    /// The time in the interaction's key.
-    pub time: Timestamp,
-    /// The id in the interaction's key.
-    pub row: InteractionId,
 }
 
 /// The size of a workspace's interactions in one group, as they are encoded before compression.
@@ -267,4 +151,4 @@ pub struct StoredBytesRow {
     pub bytes: u64,
 }
 
-stored!(FeedPosition, SeenRow, StrandRow, StrandInteractionRow, ChangeRow, StoredBytesRow);
+stored!(FeedPosition, SeenRow, StrandRow, StrandInteractionRow, RollupRow, StoredBytesRow);

@@ -20,9 +20,6 @@ pub struct BackupRow {
 }
 
 impl BackupRow {
-    /// The command version that has this row.
-    pub const COMMANDS: u16 = 6;
-
     /// The key of the setting.
     #[must_use]
     pub fn key() -> Key {

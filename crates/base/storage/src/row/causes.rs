@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 pub struct Causes(u8);
 
 impl Causes {
-    /// Those of a command from before [`CAUSE_COMMANDS`](crate::command::CAUSE_COMMANDS).
-    pub const UNNAMED: Self = Self(0);
+    /// The empty set.
+    pub const NONE: Self = Self(0);
     /// A message that is no history, or its annotation.
     pub const LIVE: Self = Self(1);
     /// A line of an import, or another message that was history at its receipt.
@@ -49,12 +49,7 @@ impl CauseList {
 
     /// The causes of all items together.
     pub fn union(&self) -> Causes {
-        self.0.iter().fold(Causes::UNNAMED, |all, one| all.with(*one))
-    }
-
-    /// Whether no item has a cause. Such a list takes no bytes, so earlier programs read the value.
-    pub fn is_unnamed(&self) -> bool {
-        self.0.is_empty()
+        self.0.iter().fold(Causes::NONE, |all, one| all.with(*one))
     }
 }
 
@@ -69,7 +64,7 @@ impl FromIterator<Causes> for CauseList {
         let mut all = Vec::from_iter(items);
         if all.windows(2).all(|pair| pair[0] == pair[1]) {
             all.truncate(1);
-            all.retain(|causes| *causes != Causes::UNNAMED);
+            all.retain(|causes| *causes != Causes::NONE);
         }
         Self(all)
     }

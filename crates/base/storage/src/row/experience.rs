@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{FirstStandingsRow, FirstTransitionsRow, stored};
-use crate::Error;
-use crate::codec::{Stored, decode_first};
+use super::stored;
+use crate::codec::Stored;
 
 /// The segments, the settings and the forecast of a workspace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,8 +94,6 @@ pub enum Audience {
     Covered,
     /// A cooldown has held the entry back, so the exit does not fire either.
     Muted,
-    /// It is a member in a row of version 1, which does not say whether the entry has fired.
-    Unknown,
 }
 
 /// Transitions that were recorded together.
@@ -196,22 +193,12 @@ pub struct SubscriptionRow(pub BTreeSet<String>);
 
 stored!(SubscriptionRow);
 
-/// Version 1 had no audiences.
 impl Stored for StandingsRow {
     const NAME: &'static str = "StandingsRow";
     const VERSION: u8 = 2;
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        decode_first::<Self, FirstStandingsRow>(version, body).map(Self::from)
-    }
 }
 
-/// Version 1 had only changes of the members, without the reasons of silence.
 impl Stored for TransitionsRow {
     const NAME: &'static str = "TransitionsRow";
     const VERSION: u8 = 2;
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        decode_first::<Self, FirstTransitionsRow>(version, body).map(Self::from)
-    }
 }

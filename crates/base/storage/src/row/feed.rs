@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use acquaint_identity::ProfileChange;
 use acquaint_profile::{Day, IdentifierId, StrandId, WorkspaceId};
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::{CauseList, stored};
 use crate::GroupId;
@@ -21,8 +21,7 @@ pub struct FeedEntryRow {
 }
 
 /// The changes of a log entry in one workspace.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(from = "(u64, u64, StoredChange)")]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedChangeRow {
     /// The number among the rows of this workspace and group, without gaps.
     pub number: u64,
@@ -32,41 +31,6 @@ pub struct FeedChangeRow {
     pub change: FeedChange,
     /// The causes of its interactions, or of its changes of ids followed by its members.
     pub causes: CauseList,
-}
-
-/// A change with causes is a further variant of [`FeedChange`]. Nodes send each other these rows
-/// without a version, and an earlier program must read those of its own commands.
-#[derive(Deserialize)]
-enum StoredChange {
-    Interactions(Vec<AddedInteractions>),
-    Profiles(Vec<ProfileChange>, Vec<acquaint_identity::IdentifierId>),
-    All(AllChanged),
-    Caused(FeedChange, CauseList),
-}
-
-impl From<(u64, u64, StoredChange)> for FeedChangeRow {
-    fn from((number, previous, stored): (u64, u64, StoredChange)) -> Self {
-        let change = match stored {
-            StoredChange::Interactions(added) => FeedChange::Interactions(added),
-            StoredChange::Profiles(changes, members) => FeedChange::Profiles { changes, members },
-            StoredChange::All(reason) => FeedChange::All(reason),
-            StoredChange::Caused(change, causes) => {
-                return Self { number, previous, change, causes };
-            }
-        };
-        Self { number, previous, change, causes: CauseList::default() }
-    }
-}
-
-impl Serialize for FeedChangeRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        const CAUSED_VARIANT: u32 = 3;
-        let Self { number, previous, change, causes } = self;
-        match causes.is_unnamed() {
-            true => (number, previous, change).serialize(serializer),
-            false => (number, previous, CAUSED_VARIANT, change, causes).serialize(serializer),
-        }
-    }
 }
 
 /// The changes of a log entry in one workspace.
@@ -147,7 +111,6 @@ impl FactSections {
     /// All of them.
     pub const ALL: Self = Self((1 << 8) - 1);
     /// No section, but the mark that the interactions are routine events without words of their own.
-    /// The rows of version 0.2.0 never have it.
     pub const ONLY_ACTIVITY: Self = Self(1 << 8);
 
     /// The sections of both sets.

@@ -6,11 +6,11 @@ use acquaint_identity::{Fact, FactId, Scope};
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{Claimants, ErasureSurvey, FeedCursor, SettingRow, stored};
-use crate::{Error, Key, NameHash, Read, Slot};
+use super::{Claimants, ErasureSurvey, FeedCursor, stored};
+use crate::{Key, NameHash};
 
-/// An erasure. The row stays for ever, because it has the marks and the receipt.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// An erasure. The row stays for ever, because it has the tombstones and the receipt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ErasureRow {
     /// The workspace.
     pub workspace: WorkspaceId,
@@ -40,18 +40,13 @@ impl ErasureRow {
         Key::Erasure { workspace: self.workspace, id: NameHash::of(&self.id) }
     }
 
-    /// Whether the row has the part that command version 11 has added.
-    pub fn has_claimants(&self) -> bool {
-        self.progress.claimants != Claimants::default()
-    }
-
-    /// Its marks, by the ids of identifiers and of their matching keys.
-    pub fn marks(&self) -> impl Iterator<Item = (IdentifierId, Mark)> {
+    /// Its tombstones, by the ids of identifiers and of their matching keys.
+    pub fn tombstones(&self) -> impl Iterator<Item = (IdentifierId, Tombstone)> {
         self.plan.own.iter().flat_map(|(id, own)| {
             let suppressions =
                 (self.suppresses && self.lifted.is_none() && own.is_suppressible).into();
-            let mark = Mark { time: self.time, suppressions, is_device: own.is_device };
-            own.matching_key.into_iter().chain([*id]).map(move |id| (id, mark))
+            let tombstone = Tombstone { time: self.time, suppressions, is_device: own.is_device };
+            own.matching_key.into_iter().chain([*id]).map(move |id| (id, tombstone))
         })
     }
 }
@@ -69,12 +64,10 @@ pub struct ErasurePlan {
     pub shared: u64,
     /// The number of interactions.
     pub interactions: u64,
-    /// Absent if the erasure began before command version 6. The row encodes it.
-    #[serde(skip)]
-    pub survey: Option<ErasureSurvey>,
+    /// The hashes that are kept of the person, and the data that stays.
+    pub survey: ErasureSurvey,
     /// The safeguards that the removal has stated. A restored point from before the person's
-    /// messages does not lead to them. The row encodes them.
-    #[serde(skip)]
+    /// messages does not lead to them.
     pub safeguards: BTreeMap<FactId, Fact>,
 }
 
@@ -82,10 +75,8 @@ impl ErasurePlan {
     /// Adds what a later version of the same plan has learned during the removal and the search.
     pub fn add_later(&mut self, later: Self) {
         self.safeguards.extend(later.safeguards);
-        if let (Some(survey), Some(later)) = (&mut self.survey, later.survey) {
-            for (anchor, messages) in later.messages {
-                survey.messages.entry(anchor).or_default().extend(messages);
-            }
+        for (anchor, messages) in later.survey.messages {
+            self.survey.messages.entry(anchor).or_default().extend(messages);
         }
     }
 
@@ -137,20 +128,18 @@ pub struct ErasureProgress {
     pub is_in_ledger: bool,
     /// The time since which the backup is free of the person.
     pub backups: Option<Timestamp>,
-    /// The profiles that may be the person, and are left out. The row encodes them.
-    #[serde(skip)]
+    /// The profiles that may be the person, and are left out.
     pub claimants: Claimants,
-    /// The search of other messages. The row encodes it.
-    #[serde(skip)]
+    /// The search of other messages.
     pub search: TextSearch,
 }
 
 /// The search of all messages of a workspace for the addresses of an erased person.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TextSearch {
-    /// It has no progress of its own: the removal is pending, or has included the search.
+    /// It waits for the removal.
     #[default]
-    Unrecorded,
+    Waiting,
     /// It continues at this slot.
     Open(u16),
     /// The same after a restore. The node does not serve before its end.
@@ -166,7 +155,7 @@ impl TextSearch {
     pub fn slot(self) -> Option<u16> {
         match self {
             Self::Open(slot) | Self::Repeated(slot) => Some(slot),
-            Self::Unrecorded | Self::Done(_) | Self::DoneAgain(_) => None,
+            Self::Waiting | Self::Done(_) | Self::DoneAgain(_) => None,
         }
     }
 
@@ -200,8 +189,7 @@ impl ErasureProgress {
     /// The time since which other messages are free of the person.
     pub fn searched(&self) -> Option<Timestamp> {
         match self.search {
-            TextSearch::Unrecorded => self.answers,
-            TextSearch::Open(_) | TextSearch::Repeated(_) => None,
+            TextSearch::Waiting | TextSearch::Open(_) | TextSearch::Repeated(_) => None,
             TextSearch::Done(time) | TextSearch::DoneAgain(time) => Some(time),
         }
     }
@@ -221,7 +209,7 @@ impl ErasureProgress {
 
 /// The effect of all erasures of an identifier on its messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mark {
+pub struct Tombstone {
     /// The time of the latest erasure.
     pub time: Timestamp,
     /// The number of suppressions in force.
@@ -230,7 +218,7 @@ pub struct Mark {
     pub is_device: bool,
 }
 
-impl Mark {
+impl Tombstone {
     /// Whether it rejects a message with this event time. Another customer can still log in on a
     /// suppressed device.
     pub fn rejects(&self, time: Timestamp, has_weak_anchor: bool) -> bool {
@@ -238,9 +226,9 @@ impl Mark {
     }
 }
 
-/// The latest marks, in an anchors group. Each has the index of the registry at which it held.
+/// The latest tombstones, in an anchors group. Each has the index of the registry at which it held.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FenceRow(pub BTreeMap<(WorkspaceId, IdentifierId), (u64, Mark)>);
+pub struct FenceRow(pub BTreeMap<(WorkspaceId, IdentifierId), (u64, Tombstone)>);
 
 /// The scrubs of the cluster. The number of a round is the log index of the command that began it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -289,33 +277,7 @@ impl RetentionRow {
     }
 }
 
-stored!(FenceRow);
-
-/// The progress of the sweep that gives a workspace's stored refusals to the holders of their
-/// addresses. A workspace without this row has not begun it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RefusalSweepRow {
-    /// The first slot that is not finished.
-    pub slot: u16,
-}
-
-impl RefusalSweepRow {
-    /// The row of a finished sweep.
-    pub const DONE: Self = Self { slot: Slot::COUNT };
-
-    /// The key of the setting of a workspace.
-    pub fn key(workspace: WorkspaceId) -> Key {
-        Key::Setting { name: format!("refusal-sweep-{workspace}") }
-    }
-
-    /// The progress in a workspace.
-    pub fn read(workspace: WorkspaceId, rows: &impl Read) -> Result<Self, Error> {
-        Ok(match rows.get(&Self::key(workspace))? {
-            Some(SettingRow::RefusalSweep(row)) => row,
-            _ => Self::default(),
-        })
-    }
-}
+stored!(ErasureRow, FenceRow);
 
 /// The announcement that the undo of an import deletes interactions. It ends by itself, because the
 /// caller of an undo can stop at any step.

@@ -1,8 +1,7 @@
-//! The row types of CF data, and those that the consensus crate stores in CF log and CF meta.
+//! The types of rows, and those that the consensus crate stores in CF log and CF meta.
 //!
-//! - Every type here is stored on disk. Changing one requires a new version
-//!   ([`crate::codec::Stored`]).
-//! - `tests/frozen/` has the frozen bytes of every version.
+//! Every type here is stored on disk, and `tests/frozen/` has its bytes.
+//! `docs/internals/formats.md` has the rules for a change.
 
 mod anchors;
 mod audit;
@@ -12,7 +11,6 @@ mod consensus;
 mod erasure_survey;
 mod experience;
 mod feed;
-mod first_transitions;
 mod hold;
 mod identity;
 mod layout;
@@ -25,7 +23,7 @@ mod story;
 mod webhook;
 
 pub use anchors::{
-    Added, ChangeRow, FeedPosition, InteractionRow, OutboxRow, RollupRow, SeenRow, StoredBytesRow,
+    FeedPosition, InteractionRow, OutboxRow, RollupRow, SeenRow, StoredBytesRow,
     StrandInteractionRow, StrandRow,
 };
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
@@ -41,18 +39,17 @@ pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
     FeedCursor, FeedEntryRow,
 };
-pub use first_transitions::{FirstStandingsRow, FirstTransitionsRow};
 pub use hold::Hold;
-pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
+pub use identity::{IdentityRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{
-    ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
-    RefusalSweepRow, RetentionRow, ScrubRow, TextSearch, UndoRow,
+    ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, OwnIdentifier, RetentionRow,
+    ScrubRow, TextSearch, Tombstone, UndoRow,
 };
 pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{
-    AccessKeyRow, AccessRight, FirstAccessKeyRow, MemberRow, NodeRow, OrderSources, PeerProofRow,
-    PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
+    AccessKeyRow, AccessRight, MemberRow, NodeRow, OrderSources, PeerProofRow, PrivacyPolicyRow,
+    QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use revoked_scope::RevokedScope;
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};

@@ -7,8 +7,8 @@ use acquaint_profile::{IdentitySecret, Namespaces, Region, WorkspaceId, Workspac
 use serde::{Deserialize, Serialize};
 
 use super::{StoryRules, stored};
-use crate::codec::{self, Stored};
-use crate::{Error, SlotMap};
+use crate::SlotMap;
+use crate::codec::Stored;
 
 /// A workspace. All properties except the order sources are fixed at its creation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -150,23 +150,6 @@ impl AccessKeyRow {
     }
 }
 
-/// An access key as version 1 had it. Commands of that time contain it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FirstAccessKeyRow {
-    /// The workspace to which it gives access.
-    pub workspace: WorkspaceId,
-    /// The id, which was also the label.
-    pub name: String,
-    /// The permissions.
-    pub right: AccessRight,
-}
-
-impl From<FirstAccessKeyRow> for AccessKeyRow {
-    fn from(first: FirstAccessKeyRow) -> Self {
-        Self::new(first.workspace, first.name, first.right)
-    }
-}
-
 /// The permissions of an access key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessRight {
@@ -218,9 +201,6 @@ pub enum SettingRow {
     TraitRules(acquaint_profile::rollup::TraitRules),
     /// The annotator of a workspace. The setting has the key [`crate::command::AnnotatorRow::key`].
     Annotator(crate::command::AnnotatorRow),
-    /// The sweep of a workspace's refusals. The setting has the key
-    /// [`super::RefusalSweepRow::key`].
-    RefusalSweep(super::RefusalSweepRow),
     /// A workspace with messages under the ids of things. The setting has the name
     /// [`super::things_setting`].
     Things(WorkspaceId),
@@ -304,25 +284,12 @@ pub struct NodeRow {
 
 stored!(WorkspaceRow, WorkspaceNameRow, SettingRow, MemberRow, QuotasRow);
 
-/// Version 1 had neither labels nor times.
 impl Stored for AccessKeyRow {
     const NAME: &'static str = "AccessKeyRow";
     const VERSION: u8 = 2;
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        codec::decode_first::<Self, FirstAccessKeyRow>(version, body).map(Self::from)
-    }
 }
 
-/// Version 1 had no generation.
 impl Stored for NodeRow {
     const NAME: &'static str = "NodeRow";
     const VERSION: u8 = 2;
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        type First = ([u8; 16], u64, SlotMap, BTreeMap<u64, String>, bool);
-        let (cluster, node, slot_map, peers, is_first) =
-            codec::decode_first::<Self, First>(version, body)?;
-        Ok(Self { cluster, node, slot_map, peers, is_first, generation: 0 })
-    }
 }

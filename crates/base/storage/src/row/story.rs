@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_profile::reading::{Aliases, Edition, OptOuts};
+use acquaint_profile::reading::{Aliases, OptOuts};
 use acquaint_profile::rollup::TraitRules;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::stored;
-use crate::Error;
-use crate::codec::{Stored, broken, decode_body, extended};
+use crate::codec::Stored;
 
 /// An entry of the index of notable interactions. The key contains all data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,65 +55,21 @@ pub fn things_setting(workspace: WorkspaceId) -> String {
     format!("things-{workspace}")
 }
 
-/// The rules by which an anchors group reads the interactions of a workspace.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// The rules by which an anchors group reads the interactions of a workspace. A group without this
+/// row reads them by the default rules.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadingRow {
     /// The workspace's own names of events and properties.
     pub aliases: Aliases,
-    /// `None` while a replica may have a program that reads no opt-outs.
-    pub opt_outs: Option<OptOuts>,
-    /// The newest edition that every replica knows.
-    pub edition: Edition,
+    /// The purposes that its opt-outs refuse.
+    pub opt_outs: OptOuts,
     /// The rules for traits.
     pub trait_rules: TraitRules,
 }
 
-/// Version 1 was the aliases alone. Version 2 had no edition, and version 3 no rules for traits.
 impl Stored for ReadingRow {
     const NAME: &'static str = "ReadingRow";
-    const VERSION: u8 = 4;
-
-    fn version(&self) -> u8 {
-        match (self.edition, &self.opt_outs) {
-            _ if !self.trait_rules.is_empty() => Self::VERSION,
-            (Edition::First, None) => 1,
-            (Edition::First, Some(_)) => 2,
-            _ => 3,
-        }
-    }
-
-    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        match version {
-            1 => Ok(Self { aliases: decode_body(Self::NAME, version, body)?, ..Self::default() }),
-            2 => {
-                let (aliases, opt_outs) = decode_body(Self::NAME, version, body)?;
-                Ok(Self { aliases, opt_outs: Some(opt_outs), ..Self::default() })
-            }
-            3 => {
-                let (aliases, opt_outs, edition) = decode_body(Self::NAME, version, body)?;
-                Ok(Self { aliases, opt_outs, edition, ..Self::default() })
-            }
-            _ => Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
-        }
-    }
-}
-
-impl Serialize for ReadingRow {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { aliases, opt_outs, edition, trait_rules } = self;
-        match self.version() {
-            1 | 2 => extended(aliases, opt_outs.as_ref(), serializer),
-            3 => (aliases, opt_outs, edition).serialize(serializer),
-            _ => (aliases, opt_outs, edition, trait_rules).serialize(serializer),
-        }
-    }
-}
-
-impl<'de> Deserialize<'de> for ReadingRow {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (aliases, opt_outs, edition, trait_rules) = Deserialize::deserialize(deserializer)?;
-        Ok(Self { aliases, opt_outs, edition, trait_rules })
-    }
+    const VERSION: u8 = 5;
 }
 
 stored!(NotableRow);

@@ -58,8 +58,7 @@ pub struct DeadLetterRow {
     pub body: String,
 }
 
-/// The state of the deliveries to a webhook. It is a row of its own, because programs with the
-/// first version of commands must be able to read a [`WebhookRow`].
+/// The state of the deliveries to a webhook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryRow {
     /// The message that is being sent.
@@ -84,11 +83,6 @@ pub struct PendingMessage {
 /// The latest attempts to send a message to a webhook, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptsRow(pub Vec<WebhookAttempt>);
-
-impl AttemptsRow {
-    /// The version of the commands that record attempts.
-    pub const COMMANDS: u16 = 10;
-}
 
 /// An attempt to send a message. It has no data of a customer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,26 +3,23 @@
 use std::{
     fs::{self, File},
     io::{Read, Write},
-    path::{Component, Path, PathBuf},
+    path::{Path, PathBuf},
 };
 
-use super::{Manifest, incoming::is_receiving};
+use super::Manifest;
 use crate::{
     Error, GroupId, Store,
-    store::directory::{directories, fsync, remove_dir},
+    store::directory::{fsync, remove_dir},
 };
+
+/// The folder of all snapshots in a data directory.
+const FOLDER: &str = "snapshots";
 
 /// The number of bytes per read when a checksum is computed.
 const CHUNK_BYTES: usize = 1 << 20;
 
 /// The suffix of an incomplete directory.
 pub(super) const UNFINISHED: &str = ".tmp";
-
-/// The prefix of a directory that a stream has written.
-pub(super) const STREAMED: &str = "streamed-";
-
-/// The directory in which release e4eb9d30 keeps a snapshot for its peers.
-const SENDING: &str = "sending";
 
 /// The size at which a snapshot starts a new file.
 pub(super) const FILE_BYTES: u64 = 64 << 20;
@@ -44,12 +41,7 @@ impl SnapshotFiles {
         let bytes = fs::read(&path).map_err(Error::io("read", &path))?;
         let manifest =
             Manifest::from_bytes(&bytes).map_err(|error| broken(dir, error.to_string()))?;
-        check_names(dir, &manifest)?;
-        Ok(Self::new(dir.to_owned(), manifest))
-    }
-
-    pub(super) fn new(dir: PathBuf, manifest: Manifest) -> Self {
-        Self { dir, manifest }
+        Ok(Self { dir: dir.to_owned(), manifest })
     }
 
     /// Checks the length and the CRC of each file.
@@ -77,29 +69,11 @@ impl SnapshotFiles {
         &self.manifest
     }
 
-    /// The paths of the files.
-    pub(super) fn paths(&self) -> Vec<PathBuf> {
-        self.manifest.files.iter().map(|file| self.dir.join(&file.name)).collect()
-    }
-
-    /// Returns the snapshot if it lies in the data directory, or else copies it there.
-    pub(super) fn adopt(&self, store: &Store) -> Result<Self, Error> {
+    /// The name of the directory, which must be among the snapshots of this store.
+    pub(super) fn name_in(&self, store: &Store) -> Result<&str, Error> {
         let name = self.dir.file_name().and_then(|name| name.to_str());
-        let name = name.ok_or_else(|| broken(&self.dir, "the directory has no name".to_owned()))?;
-        let home = store.snapshot_dir(self.manifest.group, name);
-        // An existing copy may have been damaged since it was made.
-        if let Ok(there) = Self::open(&home)
-            && there.manifest == self.manifest
-            && (there.dir == self.dir || there.verify().is_ok())
-        {
-            return Ok(there);
-        }
-        write_dir(&home, store.is_synced(), |unfinished| {
-            for (file, from) in self.manifest.files.iter().zip(self.paths()) {
-                fs::copy(&from, unfinished.join(&file.name)).map_err(Error::io("copy", &from))?;
-            }
-            Ok(self.manifest.clone())
-        })
+        name.filter(|name| store.snapshot_dir(self.manifest.group, name) == self.dir)
+            .ok_or_else(|| broken(&self.dir, "another store has received it".to_owned()))
     }
 }
 
@@ -109,54 +83,20 @@ impl Store {
         self.snapshots_dir(group).join(name)
     }
 
-    /// The complete snapshots of a group, sorted by name.
-    pub fn snapshots(&self, group: GroupId) -> Result<Vec<SnapshotFiles>, Error> {
-        let mut found = Vec::new();
-        for dir in directories(&self.snapshots_dir(group))? {
-            if !is_unfinished(&dir) && !is_receiving(&dir) {
-                found.push(SnapshotFiles::open(&dir)?);
-            }
-        }
-        Ok(found)
-    }
-
     /// Deletes a snapshot's directory.
     pub fn remove_snapshot(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
         self.writable()?;
         remove_dir(&snapshot.dir)
     }
 
-    /// Removes incomplete directories and those of transfers after a crash. No install may need
-    /// them.
-    pub(crate) fn remove_unfinished(&self) -> Result<(), Error> {
-        remove_dir(&self.path().join("checkpoints"))?;
-        for group in directories(&self.path().join("snapshots"))? {
-            for dir in directories(&group)?.iter().filter(|dir| is_left_over(dir)) {
-                remove_dir(dir)?;
-            }
-        }
-        Ok(())
+    /// Removes the snapshots that a crash has left. No install may need them.
+    pub(crate) fn remove_snapshots(&self) -> Result<(), Error> {
+        remove_dir(&self.path().join(FOLDER))
     }
 
     pub(super) fn snapshots_dir(&self, group: GroupId) -> PathBuf {
-        self.path().join("snapshots").join(group.to_string())
+        self.path().join(FOLDER).join(group.to_string())
     }
-}
-
-/// Creates a directory that appears only when it is complete and synced. An existing one is
-/// replaced.
-pub(super) fn write_dir(
-    dir: &Path,
-    sync: bool,
-    fill: impl FnOnce(&Path) -> Result<Manifest, Error>,
-) -> Result<SnapshotFiles, Error> {
-    let mut unfinished = dir.as_os_str().to_owned();
-    unfinished.push(UNFINISHED);
-    let unfinished = PathBuf::from(unfinished);
-    remove_dir(&unfinished)?;
-    fs::create_dir_all(&unfinished).map_err(Error::io("create", &unfinished))?;
-    let manifest = fill(&unfinished)?;
-    write_manifest(&unfinished, dir, &manifest, sync)
 }
 
 /// Writes the manifest, syncs all files, and renames the directory `unfinished` to `dir`.
@@ -183,19 +123,7 @@ pub(super) fn write_manifest(
         // directory.
         dir.ancestors().skip(1).take(3).try_for_each(fsync)?;
     }
-    Ok(SnapshotFiles::new(dir.to_owned(), manifest.clone()))
-}
-
-/// Rejects file names that leave the directory. The manifest may come from another node.
-pub(super) fn check_names(dir: &Path, manifest: &Manifest) -> Result<(), Error> {
-    for file in &manifest.files {
-        let mut parts = Path::new(&file.name).components();
-        let is_name = matches!((parts.next(), parts.next()), (Some(Component::Normal(_)), None));
-        if !is_name || file.name == SnapshotFiles::MANIFEST {
-            return Err(broken(dir, format!("invalid file name {:?}", file.name)));
-        }
-    }
-    Ok(())
+    Ok(SnapshotFiles { dir: dir.to_owned(), manifest: manifest.clone() })
 }
 
 /// The length and the CRC of a file.
@@ -210,15 +138,6 @@ pub(super) fn checksum(path: &Path) -> Result<(u64, u32), Error> {
         hasher.update(&chunk[..read]);
         bytes += read as u64;
     }
-}
-
-fn is_unfinished(dir: &Path) -> bool {
-    dir.to_string_lossy().ends_with(UNFINISHED)
-}
-
-fn is_left_over(dir: &Path) -> bool {
-    let name = dir.file_name().unwrap_or_default().to_string_lossy();
-    is_unfinished(dir) || name.starts_with(STREAMED) || name == SENDING
 }
 
 fn broken(dir: &Path, message: String) -> Error {

@@ -1,7 +1,7 @@
 //! Replaces the state of a group by a snapshot.
 //!
 //! ```text
-//! verify → copy to the data directory → write marker (synced) → delete rows → ingest files
+//! verify → write marker (synced) → delete rows → ingest files
 //!        → write applied position and membership, delete marker (synced)
 //! ```
 //!
@@ -24,9 +24,8 @@ use crate::{
     Error, GroupId, InstallStep, Store,
     codec::{self, Stored},
     keys::Meta,
-    layout::Layout,
     store::directory::remove_dir,
-    store::engine::{FLAT, META, Order, STATE, family, for_each},
+    store::engine::{META, Order, STATE, family, for_each},
 };
 
 /// The marker of an install: the name of the snapshot in the group's directory.
@@ -44,9 +43,9 @@ impl Store {
     /// Replaces the rows, the applied position and the membership of a group by those of a
     /// snapshot.
     ///
-    /// The files are first copied to the data directory if necessary, so that an install
-    /// interrupted by a crash can be repeated at the next start. The caller must not write to the
-    /// group during the install, and never to the files there: they become tables.
+    /// This store must have received the files, so that its next start can repeat an install that
+    /// a crash interrupts. The caller must not write to the group during the install, and never to
+    /// the files: they become tables.
     pub fn install(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
         self.install_until(snapshot, InstallStep::Done)
     }
@@ -66,8 +65,7 @@ impl Store {
     fn install_until(&self, snapshot: &SnapshotFiles, last: InstallStep) -> Result<(), Error> {
         self.writable()?;
         snapshot.verify()?;
-        let snapshot = snapshot.adopt(self)?;
-        let name = snapshot.dir().file_name().unwrap_or_default().to_string_lossy().into_owned();
+        let name = snapshot.name_in(self)?.to_owned();
         let key = Meta::Installing.key(snapshot.manifest().group);
         let mut marker = WriteBatch::default();
         marker.put_cf(family(self.db(), META)?, key, codec::encode(&InstallRow { name }));
@@ -76,7 +74,7 @@ impl Store {
         if last == InstallStep::Marked {
             return Ok(());
         }
-        self.replace_rows(&snapshot, last)
+        self.replace_rows(snapshot, last)
     }
 
     /// Runs the steps after the marker.
@@ -85,10 +83,7 @@ impl Store {
         let _changing = self.changes().begin_all();
         self.replacements().begin(manifest.group, &manifest.slot_map);
         for range in manifest.slot_map.ranges(manifest.group) {
-            match self.layout() {
-                Layout::Flat => self.delete_flat(&range)?,
-                Layout::Packed => self.delete_sections(&range)?,
-            }
+            self.delete_sections(&range)?;
         }
         self.replacements().reached(InstallStep::Deleted);
         if last == InstallStep::Deleted {
@@ -106,7 +101,7 @@ impl Store {
         Ok(())
     }
 
-    /// Adds the files to their column families, and converts those of format 1.
+    /// Adds the files to their column families.
     fn ingest_files(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
         let manifest = snapshot.manifest();
         // RocksDB takes hard links. The files keep their own names, under which they are needed
@@ -116,8 +111,8 @@ impl Store {
         fs::create_dir(&links).map_err(Error::io("create", &links))?;
         let mut options = IngestExternalFileOptions::default();
         options.set_move_files(true);
-        for name in STATE.into_iter().chain([FLAT]) {
-            let files = manifest.files.iter().filter(|file| file.family() == name);
+        for name in STATE {
+            let files = manifest.files.iter().filter(|file| file.name.starts_with(name));
             let paths = files.map(|file| link(snapshot.dir(), &links, &file.name));
             let paths = paths.collect::<Result<Vec<_>, _>>()?;
             if paths.is_empty() {
@@ -126,12 +121,6 @@ impl Store {
             self.db()
                 .ingest_external_file_cf_opts(family(self.db(), name)?, &options, paths)
                 .map_err(Error::engine("ingest its files"))?;
-            if name == FLAT && self.layout() == Layout::Packed {
-                for range in manifest.slot_map.ranges(manifest.group) {
-                    self.convert(&range)?;
-                    self.delete_flat(&range)?;
-                }
-            }
         }
         remove_dir(&links)
     }
@@ -189,7 +178,7 @@ mod tests {
         let mut batch = store.batch(GROUP);
         for index in indexes {
             batch
-                .put(&Key::Change { group: GROUP, index, seq: 0 }, &FeedPosition { index, seq: 0 });
+                .put(&Key::Outbox { group: GROUP, index, seq: 0 }, &FeedPosition { index, seq: 0 });
             batch.put_meta(StateMeta::Applied, index.to_be_bytes());
         }
         batch.commit().unwrap();
@@ -198,7 +187,7 @@ mod tests {
     fn state(store: &Store) -> (Vec<u64>, Option<Vec<u8>>) {
         let rows = store
             .view()
-            .scan::<FeedPosition>(&KeyRange::changes(GROUP), Order::Ascending, 1000)
+            .scan::<FeedPosition>(&KeyRange::outbox(GROUP), Order::Ascending, 1000)
             .unwrap();
         let indexes = rows.into_iter().map(|(_, row)| row.index).collect();
         (indexes, store.state_meta(GROUP, StateMeta::Applied).unwrap())
@@ -210,15 +199,13 @@ mod tests {
         let source = Store::open(&StoreOptions::new(source_dir.path())).unwrap();
         apply(&source, 10..=30);
         let map = SlotMap::new(1);
-        // A start removes a directory of this name, but only after the install.
-        let path = source.snapshot_dir(GROUP, "streamed-30");
-        let snapshot = source.checkpoint().unwrap().export(GROUP, &map, &path).unwrap();
 
         for last in [Marked, Deleted, Ingested, Done] {
             let dir = tempfile::tempdir().unwrap();
             let options = StoreOptions::new(dir.path());
             let store = Store::open(&options).unwrap();
             apply(&store, 1..=12);
+            let snapshot = store.receive_from(&source, GROUP, &map).unwrap();
             store.install_until(&snapshot, last).unwrap();
             assert_eq!(store.installs().unwrap().len(), usize::from(last != Done), "{last:?}");
             drop(store);
@@ -226,9 +213,9 @@ mod tests {
             let store = Store::open(&options).unwrap();
             assert_eq!(state(&store), state(&source), "{last:?}");
             assert_eq!(store.installs().unwrap(), [], "{last:?}");
-            // The group can be written to, and the snapshot can be installed again.
+            // The group can be written to, and can take another snapshot.
             apply(&store, 31..=32);
-            store.install(&snapshot).unwrap();
+            store.copy_group(&source, GROUP, &map).unwrap();
             assert_eq!(state(&store), state(&source), "{last:?}");
         }
     }
@@ -238,8 +225,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = Store::open(&StoreOptions::new(dir.path())).unwrap();
         apply(&store, 1..=3);
-        let path = store.snapshot_dir(GROUP, "3");
-        let snapshot = store.checkpoint().unwrap().export(GROUP, &SlotMap::new(2), &path).unwrap();
+        let snapshot = store.receive_from(&store, GROUP, &SlotMap::new(2)).unwrap();
         apply(&store, 4..=5);
 
         let (reached, steps) = std::sync::mpsc::channel();
@@ -251,7 +237,7 @@ mod tests {
         });
         let before = store.view();
         let changes = |view: &crate::View<'_>, group| {
-            view.scan::<FeedPosition>(&KeyRange::changes(group), Order::Ascending, 9)
+            view.scan::<FeedPosition>(&KeyRange::outbox(group), Order::Ascending, 9)
                 .map(|rows| rows.len())
         };
         std::thread::scope(|scope| {
@@ -265,7 +251,7 @@ mod tests {
                     Ok(3) if step == InstallStep::Done => {}
                     other => panic!("{step:?}: {other:?}"),
                 }
-                let row = Key::Change { group: GROUP, index: 1, seq: 0 };
+                let row = Key::Outbox { group: GROUP, index: 1, seq: 0 };
                 assert_eq!(now.contains(&row).is_err(), is_partial, "{step:?}");
                 let rows = now.multi_contains(&vec![row; 5]);
                 assert_eq!(rows.is_err(), is_partial, "{step:?}");
@@ -283,8 +269,7 @@ mod tests {
         let options = StoreOptions::new(dir.path());
         let store = Store::open(&options).unwrap();
         apply(&store, 1..=3);
-        let path = store.snapshot_dir(GROUP, "3");
-        let snapshot = store.checkpoint().unwrap().export(GROUP, &SlotMap::new(1), &path).unwrap();
+        let snapshot = store.receive_from(&store, GROUP, &SlotMap::new(1)).unwrap();
         store.fail_writes(true);
         assert!(store.install(&snapshot).is_err());
         assert!(matches!(store.install(&snapshot), Err(Error::Stopped { .. })));

@@ -8,13 +8,12 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Error, GroupId, SlotMap,
     codec::{self, Stored},
-    store::engine::{FLAT, STATE},
 };
 
 /// A file of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SnapshotFile {
-    /// The file name in the snapshot's directory.
+    /// The file name in the snapshot's directory. It begins with the name of a column family.
     pub name: String,
     /// The length in bytes.
     pub bytes: u64,
@@ -22,13 +21,6 @@ pub struct SnapshotFile {
     pub crc32: u32,
     /// The number of records.
     pub rows: u64,
-}
-
-impl SnapshotFile {
-    /// The column family, which begins the name. A file of format 1 names none.
-    pub(super) fn family(&self) -> &'static str {
-        STATE.into_iter().find(|name| self.name.starts_with(name)).unwrap_or(FLAT)
-    }
 }
 
 /// The description of a snapshot: its group, its state and its files.
@@ -73,14 +65,6 @@ impl Manifest {
             return Err(damaged("the checksum does not match"));
         }
         codec::decode(value)
-    }
-
-    /// Whether both manifests describe the same state of the same group. A state without an applied
-    /// position is never equal to another.
-    pub(super) fn is_of_the_state_of(&self, other: &Self) -> bool {
-        self.applied.is_some()
-            && (self.group, self.slot_map, &self.applied)
-                == (other.group, other.slot_map, &other.applied)
     }
 
     /// The total size of the files in bytes.

@@ -2,50 +2,16 @@
 
 use std::path::Path;
 
-use bytes::Bytes;
-use rocksdb::{IngestExternalFileOptions, SstFileWriter, WriteBatch};
+use rocksdb::WriteBatch;
 
-use super::{
-    Store,
-    engine::{FLAT, STATE, family, family_options},
-};
+use super::Store;
+use super::engine::{STATE, family};
 use crate::{Error, GroupId, Key, KeyRange, Order};
 
-/// The size at which a load starts a new table.
-const TABLE_BYTES: u64 = 64 << 20;
 /// The rows that one write deletes.
 const DELETED_ROWS_MAX: usize = 10_000;
 
 impl Store {
-    /// Adds rows to sections that have none. The keys must ascend through all pages.
-    pub fn load_rows<E: From<Error>>(
-        &self,
-        pages: impl Iterator<Item = Result<Vec<(Bytes, Bytes)>, E>>,
-    ) -> Result<(), E> {
-        self.writable()?;
-        let _changing = self.changes().begin_all();
-        let failed = |error| Error::engine("load rows")(error);
-        let (options, path) = (family_options(FLAT, self.cache()), self.path().join("load.sst"));
-        let mut moving = IngestExternalFileOptions::default();
-        moving.set_move_files(true);
-        let mut pages = pages.filter(|page| !page.as_ref().is_ok_and(Vec::is_empty)).peekable();
-        while pages.peek().is_some() {
-            let mut table = SstFileWriter::create(&options);
-            table.open(&path).map_err(failed)?;
-            while let Some(page) = pages.next_if(|_| table.file_size() < TABLE_BYTES) {
-                for (key, value) in page? {
-                    table.put(key, value).map_err(failed)?;
-                }
-            }
-            table.finish().map_err(failed)?;
-            let data = family(self.db(), FLAT)?;
-            self.db().ingest_external_file_cf_opts(data, &moving, vec![&path]).map_err(failed)?;
-        }
-        let all = KeyRange::with_prefix(Vec::new());
-        self.convert(&all)?;
-        Ok(self.delete_flat(&all)?)
-    }
-
     /// Deletes all rows of a range.
     pub fn delete_rows(&self, range: &KeyRange) -> Result<(), Error> {
         if range.from.len() == 2 && range.to.len() == 2 {

@@ -67,7 +67,7 @@ impl DerivedStore {
 
     /// Does a step of a scrub. It blocks for up to one compaction.
     pub fn scrub(&self, scrub: &mut FileScrub) -> Result<ScrubStep, Error> {
-        scrub.step(&self.db, None).map_err(|error| match error {
+        scrub.step(&self.db).map_err(|error| match error {
             Error::Engine { message, .. } if is_corruption(&message) => {
                 Error::Derived { path: self.path.clone(), is_damaged: true, message }
             }

@@ -3,8 +3,8 @@
 //! - All column families share one write-ahead log. State can be written without a sync, because
 //!   the log entries that caused it come earlier in it, and recovery keeps a prefix.
 //! - The options affect speed and size only. They can change without a migration.
-//! - `track_and_verify_wals_in_manifest` must stay off: with it, RocksDB 11.8 crashes when a
-//!   checkpoint is opened read-only.
+//! - `track_and_verify_wals_in_manifest` must stay off: with it, RocksDB 11.8 crashes when a copy of
+//!   a store is opened read-only.
 
 use std::{ops::ControlFlow, path::Path, sync::Once};
 
@@ -17,8 +17,6 @@ use rocksdb::{
 
 use crate::{Error, KeyRange};
 
-/// The rows of format 1. It is empty, except during their conversion.
-pub(crate) const FLAT: &str = "data";
 /// The packs of anchors, vertices and outboxes.
 pub(crate) const PACKS: &str = "packs";
 /// The loose rows that are written once.
@@ -30,8 +28,8 @@ pub(crate) const LOG: &str = "log";
 /// The metadata of each group.
 pub(crate) const META: &str = "meta";
 /// All column families, including RocksDB's own, which stays empty.
-pub(crate) const FAMILIES: [&str; 7] = ["default", FLAT, LOG, META, PACKS, HISTORY, ROWS];
-/// The column families with the state of the groups. Format 1 has none of them.
+pub(crate) const FAMILIES: [&str; 6] = ["default", LOG, META, PACKS, HISTORY, ROWS];
+/// The column families with the state of the groups.
 pub(crate) const STATE: [&str; 3] = [PACKS, HISTORY, ROWS];
 
 /// The length of the key prefix in the bloom filters. It covers slot, kind, workspace and anchor in
@@ -144,7 +142,7 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
             }
         }
         // Entries are read in ranges and soon deleted, so filters do not pay.
-        LOG | FLAT => options.set_write_buffer_size(64 << 20),
+        LOG => options.set_write_buffer_size(64 << 20),
         _ => options.set_write_buffer_size(1 << 20),
     }
     options.set_level_compaction_dynamic_level_bytes(true);
@@ -235,31 +233,4 @@ pub(crate) fn family<'a>(
     let missing =
         || Error::Engine { action: "find a column family", message: format!("{name} is not open") };
     db.cf_handle(name).ok_or_else(missing)
-}
-
-#[cfg(test)]
-mod tests {
-    #![allow(clippy::unwrap_used)]
-
-    use super::*;
-
-    /// Earlier programs wrote the last level and snapshots with Zstandard.
-    #[test]
-    fn tables_with_zstandard_stay_readable() {
-        let (directory, cache) = (tempfile::tempdir().unwrap(), Cache::new_lru_cache(1 << 20));
-        let open = |options| {
-            let data = [ColumnFamilyDescriptor::new(FLAT, options)];
-            DB::open_cf_descriptors(&database_options(), directory.path(), data).unwrap()
-        };
-        let mut earlier = family_options(FLAT, &cache);
-        earlier.set_compression_type(DBCompressionType::Zstd);
-        let (db, row) = (open(earlier), b"row ".repeat(10_000));
-        db.put_cf(family(&db, FLAT).unwrap(), b"key", &row).unwrap();
-        db.flush_cf(family(&db, FLAT).unwrap()).unwrap();
-        assert!(db.live_files().unwrap()[0].size < row.len() / 10, "the table is compressed");
-        drop(db);
-
-        let db = open(family_options(FLAT, &cache));
-        assert_eq!(db.get_cf(family(&db, FLAT).unwrap(), b"key").unwrap(), Some(row));
-    }
 }

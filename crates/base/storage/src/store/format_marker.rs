@@ -1,6 +1,6 @@
 //! The format marker: a row with the product and the format number of a store.
 //!
-//! The marker protects directories of other products and of later formats from being changed.
+//! The marker protects directories of other products and of other formats from being changed.
 
 use std::{fs, io, path::Path};
 
@@ -9,22 +9,17 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Store,
-    engine::{FAMILIES, META, PACKS, STATE, family},
+    engine::{FAMILIES, META, family, open_error},
 };
 use crate::{
     Error,
     codec::{self, Stored},
     keys::FORMAT_MARKER_KEY,
-    layout::PROGRESS_KEY,
 };
 
 /// The format of keys, records and column families. A change that this program could not read needs
 /// the next number.
-pub const FORMAT: u32 = 3;
-/// The format with packs, but without the compact form. Its records are valid in format 3.
-pub(crate) const PLAIN_FORMAT: u32 = 2;
-/// The format with a record for each row.
-pub(crate) const FLAT_FORMAT: u32 = 1;
+pub const FORMAT: u32 = 4;
 
 /// The product name in the marker.
 const PRODUCT: &str = "acquaint";
@@ -67,51 +62,45 @@ pub(crate) fn is_new(path: &Path, db_path: &Path) -> Result<bool, Error> {
     Ok(true)
 }
 
-/// The column families to open. Those of format 2 are not created here, since an earlier program
-/// would then reject the store. Rejects a database with unknown ones.
-pub(crate) fn families(path: &Path, db_path: &Path) -> Result<Vec<&'static str>, Error> {
+/// Rejects a database with the marker of another product or format. Returns whether it has a
+/// marker. The column family of the metadata must be open.
+pub(super) fn check(path: &Path, db: &DB) -> Result<bool, Error> {
+    let found = db.get_cf(family(db, META)?, FORMAT_MARKER_KEY);
+    let Some(bytes) = found.map_err(|error| open_error(path, error))? else { return Ok(false) };
+    let marker: FormatMarker = codec::decode(&bytes)?;
+    if marker != FormatMarker::ours() {
+        return Err(wrong(path, format!("{} format {}", marker.product, marker.format)));
+    }
+    Ok(true)
+}
+
+/// Rejects a database with an unknown column family.
+pub(super) fn check_families(path: &Path, db_path: &Path) -> Result<(), Error> {
     // This also fails for a damaged directory. Opening the database gives a clearer error.
     let found = DB::list_cf(&Options::default(), db_path).unwrap_or_default();
-    if let Some(other) = found.iter().find(|name| !FAMILIES.contains(&name.as_str())) {
-        return Err(wrong(path, format!("the column family {other}")));
-    }
-    let is_opened = |name: &&str| !STATE.contains(name) || found.iter().any(|one| one == name);
-    Ok(FAMILIES.into_iter().filter(is_opened).collect())
-}
-
-/// The format that the marker names. `None` for an empty store without one.
-pub(crate) fn check(store: &Store) -> Result<Option<u32>, Error> {
-    let found = store.db().get_cf(family(store.db(), META)?, FORMAT_MARKER_KEY);
-    let Some(bytes) = found.map_err(store.read_error("read the format marker"))? else {
-        if store.is_read_only() || !is_empty(store)? {
-            return Err(wrong(store.path(), "no format marker".to_owned()));
-        }
-        return Ok(None);
-    };
-    let row: FormatMarker = codec::decode(&bytes)?;
-    match (row.product.as_str(), row.format) {
-        (PRODUCT, FLAT_FORMAT..=FORMAT) => Ok(Some(row.format)),
-        (product, format) => Err(wrong(store.path(), format!("{product} format {format}"))),
+    match found.iter().find(|name| !FAMILIES.contains(&name.as_str())) {
+        Some(other) => Err(wrong(path, format!("the column family {other}"))),
+        None => Ok(()),
     }
 }
 
-/// Writes the marker of this program's format, which ends a conversion. It is on disk when this
-/// returns.
-pub(crate) fn write(store: &Store) -> Result<(), Error> {
+/// Gives an empty store its marker, which is on disk when this returns. Any other store must have
+/// it already.
+pub(super) fn ensure(store: &Store) -> Result<(), Error> {
+    if check(store.path(), store.db())? {
+        return Ok(());
+    }
+    if store.is_read_only() || !is_empty(store)? {
+        return Err(wrong(store.path(), "no format marker".to_owned()));
+    }
     let mut batch = WriteBatch::default();
-    if store.conversion_progress()?.is_some() {
-        batch.delete_cf(family(store.db(), PACKS)?, PROGRESS_KEY);
-    }
-    batch.put_cf(
-        family(store.db(), META)?,
-        FORMAT_MARKER_KEY,
-        codec::encode(&FormatMarker::ours()),
-    );
+    let marker = codec::encode(&FormatMarker::ours());
+    batch.put_cf(family(store.db(), META)?, FORMAT_MARKER_KEY, marker);
     store.write("write the format marker", batch, true)
 }
 
 fn is_empty(store: &Store) -> Result<bool, Error> {
-    for name in store.families() {
+    for name in FAMILIES {
         let mut rows = store.db().raw_iterator_cf(family(store.db(), name)?);
         rows.seek_to_first();
         rows.status().map_err(store.read_error("read the store"))?;

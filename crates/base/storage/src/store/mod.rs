@@ -11,7 +11,6 @@
 //! data directory
 //! ├── db           RocksDB
 //! ├── synced       the last synced position of its write-ahead log
-//! ├── checkpoints  hard links, removed at the next start
 //! └── snapshots    <group>/<name>: SST files and a manifest
 //! ```
 
@@ -39,7 +38,6 @@ pub(crate) mod scrub;
 mod shrink;
 mod statistics;
 mod torn_manifest;
-mod upgrade;
 mod verification;
 mod view;
 mod wal_sync_marker;
@@ -73,7 +71,7 @@ pub use view::View;
 use self::{
     damage::Damage,
     disk_space::DiskSpaceGuard,
-    engine::{FAMILIES, LOG, META, family},
+    engine::{LOG, META, family},
     footprint::Changes,
     manifest_marker::ManifestMarker,
     open_databases::OpenDatabase,
@@ -87,7 +85,7 @@ use crate::{
     Error, GroupId, LogBatch, StateMeta, codec,
     compact::Compactor,
     keys::{Meta, NODE_KEY},
-    layout::{Layout, Records},
+    layout::Records,
     log::LogWrite,
     row::NodeRow,
 };
@@ -109,7 +107,6 @@ pub struct Store {
 
 struct Inner {
     db: DB,
-    layout: Layout,
     /// The options of the database, which hold its statistics.
     database: Options,
     path: PathBuf,
@@ -129,7 +126,6 @@ struct Inner {
     fail_writes: AtomicBool,
     syncs: AtomicU64,
     sync_micros: AtomicU64,
-    checkpoints: AtomicU64,
     /// The written bytes at the last [`Store::shrink`].
     shrunk_at: AtomicU64,
     /// The sequence number at the start of the last scrub.
@@ -144,13 +140,10 @@ struct Inner {
 
 impl Store {
     /// Opens the store of a data directory, or creates it. Completes operations that a crash
-    /// interrupted.
+    /// interrupted. A store of another format gives [`Error::WrongFormat`], and stays unchanged.
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
         let open = OpenDatabase::count();
         let path = &options.path;
-        if !options.read_only {
-            crate::legacy::staging::settle(path)?;
-        }
         let rows_bytes = options.cache_bytes / ROW_CACHE_PART;
         // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
         let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rows_bytes, 0);
@@ -175,7 +168,6 @@ impl Store {
         )?;
         let inner = Inner {
             db,
-            layout: Layout::Flat,
             database,
             path: path.clone(),
             sync: options.sync,
@@ -191,7 +183,6 @@ impl Store {
             fail_writes: AtomicBool::new(false),
             syncs: AtomicU64::new(0),
             sync_micros: AtomicU64::new(0),
-            checkpoints: AtomicU64::new(0),
             shrunk_at: AtomicU64::new(0),
             scrub_began: AtomicU64::new(0),
             changes: Changes::new(),
@@ -200,11 +191,11 @@ impl Store {
             remote_rows: OnceLock::new(),
             _open: open,
         };
-        let mut store = Self { inner: Arc::new(inner) };
-        store.upgrade()?;
+        let store = Self { inner: Arc::new(inner) };
+        format_marker::ensure(&store)?;
         if !options.read_only {
             store.redo_installs()?;
-            store.remove_unfinished()?;
+            store.remove_snapshots()?;
             store.compact_if_overdue()?;
         }
         Ok(store)
@@ -242,10 +233,6 @@ impl Store {
         let mut compactor = Compactor::default();
         for write in batch.writes {
             match write {
-                // Format 1 has no compact form.
-                LogWrite::PutLog { key, value } if self.layout() == Layout::Flat => {
-                    writes.put_cf(log, key, value);
-                }
                 LogWrite::PutLog { key, value } => {
                     writes.put_cf(log, key, compactor.record(&key, &value));
                 }
@@ -273,12 +260,9 @@ impl Store {
 
     /// The node and cluster of this data directory, if they are set.
     pub fn node(&self) -> Result<Option<NodeRow>, Error> {
-        self.node_bytes()?.map(|bytes| codec::decode(&bytes)).transpose()
-    }
-
-    pub(crate) fn node_bytes(&self) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db().get_cf(family(self.db(), META)?, NODE_KEY);
-        found.map_err(self.read_error("read the node of the data directory"))
+        let found = found.map_err(self.read_error("read the node of the data directory"))?;
+        found.map(|bytes| codec::decode(&bytes)).transpose()
     }
 
     pub(crate) fn remote_rows(&self) -> Option<&dyn remote::RemoteRows> {
@@ -377,12 +361,8 @@ impl Store {
     }
 
     pub(crate) fn records(&self) -> Records<'_> {
-        let Inner { db, layout, changes, row_cache, damage, .. } = &*self.inner;
-        Records { db, layout: *layout, changes, cache: row_cache, damage }
-    }
-
-    pub(crate) fn damage_mark(&self) -> &Arc<Damage> {
-        &self.inner.damage
+        let Inner { db, changes, row_cache, damage, .. } = &*self.inner;
+        Records { db, changes, cache: row_cache, damage }
     }
 
     /// Wraps an error of RocksDB during a read, and marks the store if it reports damage.
@@ -390,22 +370,8 @@ impl Store {
         self.inner.damage.read_error(action)
     }
 
-    pub(crate) fn layout(&self) -> Layout {
-        self.inner.layout
-    }
-
-    /// The names of the open column families.
-    pub(crate) fn families(&self) -> impl Iterator<Item = &'static str> {
-        FAMILIES.into_iter().filter(|name| self.db().cf_handle(name).is_some())
-    }
-
     pub(crate) fn cache(&self) -> &Cache {
         &self.inner.cache
-    }
-
-    /// A directory number that no other checkpoint has had since the start.
-    pub(crate) fn next_checkpoint(&self) -> u64 {
-        self.inner.checkpoints.fetch_add(1, Ordering::Relaxed)
     }
 
     pub(crate) fn is_read_only(&self) -> bool {

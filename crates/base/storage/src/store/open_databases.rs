@@ -1,4 +1,4 @@
-//! The count of the databases that this process has open: stores and checkpoints.
+//! The count of the databases that this process has open.
 //!
 //! The thread that drops the last handle closes a database, and that can be any thread. An ordinary
 //! exit destroys the static objects of RocksDB, and a thread that uses them afterwards aborts the
@@ -31,7 +31,7 @@ impl Drop for OpenDatabase {
     }
 }
 
-/// Blocks until all stores and checkpoints of this process are closed. Returns `false` if one is
+/// Blocks until all stores of this process are closed. Returns `false` if one is
 /// still open after `time_max`; the process must then end without its exit handlers.
 #[must_use]
 pub fn wait_until_closed(time_max: Duration) -> bool {

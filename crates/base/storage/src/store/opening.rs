@@ -1,14 +1,15 @@
 //! Opens or creates the RocksDB of a data directory.
 //!
 //! Opening a database for writing deletes the files that its recovery does not need. So the
-//! manifest and the write-ahead log are first compared with their markers.
+//! manifest and the write-ahead log are first compared with their markers, and the format is
+//! checked, by a recovery that changes no file.
 
-use std::{fs, path::Path};
+use std::fs;
 
 use rocksdb::{Cache, ColumnFamilyDescriptor, DB, Options};
 
 use super::directory::fsync;
-use super::engine::{self, FAMILIES};
+use super::engine::{self, FAMILIES, META};
 use super::manifest_marker::CheckedManifest;
 use super::torn_manifest::TornManifest;
 use super::wal_sync_marker;
@@ -42,8 +43,10 @@ fn open_db(
 ) -> Result<DB, Error> {
     let (path, db_path) = (&options.path, options.path.join("db"));
     let is_new = format_marker::is_new(path, &db_path)?;
-    let names = if is_new { FAMILIES.to_vec() } else { format_marker::families(path, &db_path)? };
-    let families = names.iter().map(|name| {
+    if !is_new {
+        check_unchanged(options, database, cache)?;
+    }
+    let families = FAMILIES.iter().map(|name| {
         let mut options = engine::family_options(name, cache);
         // See `Store::set_compactions`.
         options.set_disable_auto_compactions(!compacts);
@@ -62,28 +65,37 @@ fn open_db(
             // RocksDB syncs its own directory. The directories above it are new too.
             db_path.ancestors().skip(1).take(2).filter(|dir| dir.exists()).try_for_each(fsync)?;
         }
-        if !is_new {
-            check_log(path, database, &names, cache)?;
-        }
         DB::open_cf_descriptors(database, &db_path, families)
     };
     opened.map_err(|error| engine::open_error(path, error))
 }
 
-/// Refuses a write-ahead log that lacks synced writes, by a recovery that changes no file.
-fn check_log(path: &Path, database: &Options, names: &[&str], cache: &Cache) -> Result<(), Error> {
+/// Refuses a database of another format. For a writer, also refuses a write-ahead log that lacks
+/// synced writes.
+fn check_unchanged(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<(), Error> {
+    let path = &options.path;
     let db_path = path.join("db");
+    // After a failure, the real opening fails too, names the cause, and deletes nothing.
     let recover = |names: &[&str]| {
         let families = engine::families(names, cache);
-        match DB::open_cf_descriptors_read_only(database, &db_path, families, false) {
-            Ok(db) => wal_sync_marker::check(path, db.latest_sequence_number()),
-            // The opening for writing then fails too, names the cause, and deletes nothing.
-            Err(_) => Ok(()),
-        }
+        DB::open_cf_descriptors_read_only(database, &db_path, families, false).ok()
     };
-    // With only the empty family, RocksDB counts the writes without storing them, which is fast. It
-    // may skip older logs, so only a recovery of all families can refuse the store.
-    let Err(lost) = recover(&["default"]).or_else(|_| recover(names)) else { return Ok(()) };
+    // RocksDB counts the writes to the other families without storing them, which is fast.
+    let metadata = recover(&["default", META]);
+    if let Some(db) = &metadata {
+        format_marker::check(path, db)?;
+    }
+    format_marker::check_families(path, &db_path)?;
+    if options.read_only {
+        return Ok(());
+    }
+    let check_log = |recovered: Option<DB>| {
+        recovered.map_or(Ok(()), |db| wal_sync_marker::check(path, db.latest_sequence_number()))
+    };
+    // The fast recovery may skip older logs, so only that of all families can refuse the store.
+    let Err(lost) = check_log(metadata).or_else(|_| check_log(recover(&FAMILIES))) else {
+        return Ok(());
+    };
 
     // The log of a running node grows during the check. This call only takes the lock, and fails.
     let mut locking = Options::default();

@@ -5,7 +5,7 @@
 //! ```
 //!
 //! - A deleted value survives in the write-ahead log until every family is flushed, in a compaction
-//!   while a view can read it, and in a replaced table while an iterator or a checkpoint has it.
+//!   while a view can read it, and in a replaced table while an iterator has it.
 //! - All keys are compacted, because a new table can contain a value whose deletion is above it.
 //! - The manifest keeps the first and last key of replaced tables. Keys contain only hashes.
 
@@ -75,8 +75,8 @@ impl FileScrub {
         Self { range_bytes, stage: Stage::New, old: BTreeSet::new() }
     }
 
-    /// Does a step. The directories in `checkpoints` have hard links to tables.
-    pub(super) fn step(&mut self, db: &DB, checkpoints: Option<&Path>) -> Result<ScrubStep, Error> {
+    /// Does a step.
+    pub(super) fn step(&mut self, db: &DB) -> Result<ScrubStep, Error> {
         match &mut self.stage {
             Stage::New => self.stage = Stage::Views(db.latest_sequence_number()),
             Stage::Views(sequence) => {
@@ -100,11 +100,7 @@ impl FileScrub {
                     options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
                     db.compact_range_cf_opt(handle(db, &family)?, from, to, &options);
                 }
-                None => {
-                    let mut left = &files(db, "sst")? | &self.old;
-                    left.extend(checkpoints.map(directories).transpose()?.unwrap_or_default());
-                    self.stage = Stage::Releasing(left);
-                }
+                None => self.stage = Stage::Releasing(&files(db, "sst")? | &self.old),
             },
             Stage::Releasing(left) => {
                 let live = paths(db, &db.live_files().map_err(Error::engine(ACTION))?);
@@ -137,7 +133,7 @@ impl Store {
         if let Stage::Views(sequence) = scrub.stage {
             self.inner.scrub_began.fetch_max(sequence, Ordering::Relaxed);
         }
-        let step = scrub.step(self.db(), Some(&self.path().join("checkpoints")));
+        let step = scrub.step(self.db());
         step.map_err(|error| self.inner.damage.note(error))
     }
 
@@ -146,8 +142,7 @@ impl Store {
         sequence < self.inner.scrub_began.load(Ordering::Relaxed)
     }
 
-    /// Deletes the snapshots of a group that are incomplete, or from before an applied entry. The
-    /// caller must not export the group meanwhile.
+    /// Deletes the snapshots of a group that are incomplete, or from before an applied entry.
     pub fn remove_snapshots_before(&self, group: GroupId, index: u64) -> Result<(), Error> {
         let (parent, doomed) = (self.snapshot_dir(group, ""), self.snapshot_dir(group, "old.tmp"));
         remove_dir(&doomed)?;

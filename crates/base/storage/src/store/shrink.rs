@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use rocksdb::statistics::Ticker;
 
 use super::Store;
-use super::engine::{LOG, family};
+use super::engine::{FAMILIES, LOG, family};
 use crate::Error;
 
 impl Store {
@@ -31,7 +31,7 @@ impl Store {
     }
 
     pub(super) fn flush_families(&self) -> Result<(), Error> {
-        for name in self.families() {
+        for name in FAMILIES {
             let flushed = self.db().flush_cf(family(self.db(), name)?);
             flushed.map_err(|error| self.stop("flush", error.into_string()))?;
         }

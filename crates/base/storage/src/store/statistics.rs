@@ -6,7 +6,7 @@ use std::time::Duration;
 use rocksdb::statistics::Ticker;
 
 use super::Store;
-use super::engine::META;
+use super::engine::{FAMILIES, META};
 use crate::Error;
 use crate::row::InteractionRow;
 
@@ -53,8 +53,9 @@ impl Store {
     pub fn statistics(&self) -> Result<StoreStatistics, Error> {
         let count = |ticker| self.inner.database.get_ticker_count(ticker);
         let of = |family, property| Ok::<_, Error>(self.property(family, property)?.unwrap_or(0));
-        let of_all =
-            |property| self.families().map(|name| of(name, property)).sum::<Result<u64, Error>>();
+        let of_all = |property| {
+            FAMILIES.into_iter().map(|name| of(name, property)).sum::<Result<u64, Error>>()
+        };
         let mut level_bytes = [0; LEVELS];
         for file in self.db().live_files().map_err(Error::engine("list the table files"))? {
             level_bytes[(file.level as usize).min(LEVELS - 1)] += file.size as u64;
@@ -93,7 +94,7 @@ mod tests {
         let before = store.statistics().unwrap();
         assert!(before.memtable_bytes > 0 && before.flushed_bytes == 0, "{before:?}");
         store.flush().unwrap();
-        crate::store::format_marker::check(&store).unwrap();
+        crate::store::format_marker::ensure(&store).unwrap();
         let after = store.statistics().unwrap();
         let raised = [after.level_bytes[0], after.flushed_bytes, after.cache_misses, after.syncs];
         assert!(!raised.contains(&0), "{after:?}");

@@ -67,7 +67,7 @@ impl Store {
             return Ok(());
         }
         let options = [("disable_auto_compactions", if compacts { "false" } else { "true" })];
-        for name in self.families() {
+        for name in FAMILIES {
             let set = self.db().set_options_cf(family(self.db(), name)?, &options);
             set.map_err(Error::engine("change the options of compactions"))?;
         }
@@ -78,7 +78,7 @@ impl Store {
     /// Allows compactions after many starts without one. Each start adds tables, so a node that
     /// keeps crashing would otherwise start ever more slowly.
     pub(super) fn compact_if_overdue(&self) -> Result<(), Error> {
-        for name in self.families() {
+        for name in FAMILIES {
             if self.property(name, "rocksdb.num-files-at-level0")? >= Some(UNMERGED_TABLES_MAX) {
                 return self.set_compactions(true);
             }
@@ -90,29 +90,22 @@ impl Store {
         let mut unread = None;
         // The last families have the state, which matters most.
         let name = FAMILIES[FAMILIES.len() - 1 - pass.families];
-        // A store of format 1 lacks some families.
-        if let Some(family) = self.db().cf_handle(name) {
-            let mut options = ReadOptions::default();
-            options.set_total_order_seek(true);
-            options.set_iterate_lower_bound(pass.from.clone());
-            options.fill_cache(false);
-            #[allow(deprecated, reason = "a compaction reads the blocks of purged entries too")]
-            options.set_ignore_range_deletions(true);
-            let records = self.db().raw_iterator_cf_opt(family, options);
-            for_each(
-                records,
-                Order::Ascending,
-                self.read_error("verify the tables"),
-                |key, value| {
-                    if *bytes_left == 0 {
-                        unread = Some(key.to_vec());
-                        return ControlFlow::Break(());
-                    }
-                    *bytes_left = bytes_left.saturating_sub(key.len() + value.len());
-                    ControlFlow::Continue(())
-                },
-            )?;
-        }
+        let family = family(self.db(), name)?;
+        let mut options = ReadOptions::default();
+        options.set_total_order_seek(true);
+        options.set_iterate_lower_bound(pass.from.clone());
+        options.fill_cache(false);
+        #[allow(deprecated, reason = "a compaction reads the blocks of purged entries too")]
+        options.set_ignore_range_deletions(true);
+        let records = self.db().raw_iterator_cf_opt(family, options);
+        for_each(records, Order::Ascending, self.read_error("verify the tables"), |key, value| {
+            if *bytes_left == 0 {
+                unread = Some(key.to_vec());
+                return ControlFlow::Break(());
+            }
+            *bytes_left = bytes_left.saturating_sub(key.len() + value.len());
+            ControlFlow::Continue(())
+        })?;
         pass.families += usize::from(unread.is_none());
         pass.from = unread.unwrap_or_default();
         Ok(())

@@ -1,6 +1,7 @@
-//! One key of every kind. They never change: their bytes are frozen.
+//! One key of every kind. Their bytes are frozen.
 
 use acquaint_identity as identity;
+use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, Timestamp};
 use acquaint_storage::{AuditClass, GroupId, Key, KeyDigest, MessageHash, NameHash, Slot};
 
@@ -38,6 +39,8 @@ fn graph() -> Vec<(&'static str, identity::RowKey)> {
         ("graph.pending-count", RowKey::PendingCount),
         ("graph.claim", RowKey::Claim { vertex, rank: Rank(1), neighbour: KeyId([9; 16]) }),
         ("graph.mail", RowKey::Mail { vertex, rank: Rank(1), neighbour: KeyId([9; 16]) }),
+        ("graph.safeguard-count", RowKey::SafeguardCount),
+        ("graph.safeguards", RowKey::Safeguards { vertex }),
         ("graph.seen", RowKey::Trait { vertex, kind: TraitKind::Seen, value }),
     ]
 }
@@ -83,14 +86,8 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
                 row: ROW,
             },
         ),
-        ("change", Key::Change { group, index, seq }),
         ("outbox", Key::Outbox { group, index, seq }),
         ("watermark", Key::Watermark { identity, from: group }),
-        (
-            "profile-change",
-            Key::ProfileChange { group: identity, workspace, number: 0x0506_0708_0A0B_0C0D },
-        ),
-        ("profile-feed", Key::ProfileFeed { group: identity }),
         ("workspace", Key::Workspace { id: workspace }),
         ("workspace-name", Key::WorkspaceName { name: NameHash([0xD3; 16]) }),
         ("access-key", Key::AccessKey { digest: KeyDigest([0xE4; 32]) }),
@@ -98,7 +95,6 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
         ("node", Key::Node { node: 0x0102_0304 }),
         ("source", Key::Source { workspace, source: identity::SourceId([0xF5; 16]), node: 300 }),
         ("slots", Key::Slots { group: GroupId::Anchors(0x12) }),
-        ("profile-changes", Key::ProfileChanges { group: identity, workspace }),
         ("quotas", Key::Quotas { workspace }),
         ("stored-bytes", Key::StoredBytes { group, workspace }),
         ("feed-entry", Key::FeedEntry { group, index }),
@@ -120,6 +116,28 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
         ),
         ("audit-extent", Key::AuditExtent { workspace, class: AuditClass::Frequent }),
         ("webhook", Key::Webhook { workspace, id: index }),
+        ("delivery", Key::Delivery { workspace, webhook: index }),
+        ("attempts", Key::Attempts { workspace, webhook: index }),
+        ("subscription", Key::Subscription { workspace, webhook: index }),
+        ("standings", Key::Standings { workspace, profile: anchor }),
+        ("transitions", Key::Transitions { workspace, number: 301 }),
+        ("erasure", Key::Erasure { workspace, id: NameHash([0xD3; 16]) }),
+        ("fence", Key::Fence { group }),
+        ("refolds", Key::Refolds { group }),
+        ("refold-sums", Key::RefoldSums { group }),
+        ("aliases", Key::Aliases { group, workspace }),
+        (
+            "notable",
+            Key::Notable {
+                slot,
+                workspace,
+                anchor,
+                public: true,
+                shelf: Shelf::Contacts,
+                time: TIME,
+                row: ROW,
+            },
+        ),
         ("dead-letter", Key::DeadLetter { workspace, webhook: index, number: 300 }),
     ];
     let graph = graph().into_iter();

@@ -1,10 +1,12 @@
-//! One value of every stored type, and more where a type has variants. The values never change:
-//! their bytes are frozen.
+//! One value of every stored type, and more where a type has variants. Their bytes are frozen.
 
 pub(crate) mod anchors;
+pub(crate) mod graph;
 pub(crate) mod keys;
+pub(crate) mod local;
 mod placement;
 pub(crate) mod registry;
+pub(crate) mod settings;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +15,7 @@ use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, MessageId, Monoid, Namespaces, Region,
     Rollup, StrandId, Timestamp, Trust, Value, WorkspaceId, WorkspaceSecret,
 };
-use acquaint_storage::{
-    InteractionId,
-    row::{FeedPosition, ProfileFeedRow},
-};
+use acquaint_storage::{InteractionId, row::FeedPosition};
 
 /// 2025-01-31T12:34:56.789Z.
 pub(crate) const TIME: Timestamp = Timestamp(1_738_326_896_789);
@@ -27,10 +26,6 @@ pub(crate) const POSITION: FeedPosition = FeedPosition { index: 70_000, seq: 3 }
 
 pub(crate) fn secret() -> WorkspaceSecret {
     WorkspaceSecret::new([0x5E; 32])
-}
-
-pub(crate) fn profile_feed() -> ProfileFeedRow {
-    ProfileFeedRow { rows: 300, trimmed_through: POSITION }
 }
 
 pub(crate) fn region() -> Region {
@@ -169,7 +164,6 @@ pub(crate) fn rules_row() -> identity::RulesRow {
 pub(crate) fn rules() -> identity::Rules {
     let pattern = identity::KeyPattern::try_from("^test@".to_owned()).unwrap();
     identity::Rules {
-        algorithm: identity::Algorithm::First,
         namespaces: vec![identity::NamespaceRule {
             name: "email".to_owned(),
             exclusive: false,
@@ -388,6 +382,11 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
             }),
         ),
     ];
+    let facts = [(identity::FactId([0xFF; 16]), identity::Safeguard::Hub(vertex))].into();
+    rows.push(("safeguards", identity::SafeguardsRow { facts }.into()));
+    rows.push(("safeguard-count", RowValue::SafeguardCount(300)));
+    let days = identity::SortedMap::from([(identity::Day(7), 2)]);
+    rows.push(("login", identity::LoginRow { days, shares_no_mailbox: true }.into()));
     rows.extend(placement::rows());
     rows
 }

@@ -1,20 +1,70 @@
-//! The rows and the commands of the registry, and their outcomes.
+//! The registry's rows and commands of workspaces, nodes, keys and webhooks, and its outcomes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity as identity;
 use acquaint_profile::{IdentifierId, IdentitySecret, Namespaces, Timestamp, WorkspaceId};
-use acquaint_storage::{
-    AuditClass, GroupId, KeyDigest, SlotMap,
-    command::{AuditLimits, AuditRecord, RegistryCommand, RegistryOutcome, WebhookReport},
-    row::{
-        ALL_CUSTOMERS, AccessKeyRow, AccessRight, AuditRow, DeadLetterRow, FirstAccessKeyRow,
-        MemberRow, OrderSources, QuotasRow, RemarkRow, SourceRow, SourceSample, SourceTotals,
-        WebhookFailure, WebhookRow, WebhookSecret, WorkspaceRow,
-    },
-};
+use acquaint_storage::command::*;
+use acquaint_storage::row::*;
+use acquaint_storage::{AuditClass, GroupId, KeyDigest, SlotMap};
 
-pub(crate) fn workspace() -> WorkspaceRow {
+use super::{TIME, WORKSPACE};
+use crate::frozen::Frozen;
+
+pub(crate) fn add_to(frozen: &mut Frozen) {
+    frozen.add([("workspace", workspace())]);
+    frozen.add([("name", WorkspaceNameRow { id: WorkspaceId(7) })]);
+    let write = AccessKeyRow::new(WORKSPACE, "web", AccessRight::Write(identity::Trust::Public));
+    frozen.add([("write", write), ("token", token()), ("identity-secret", identity_secret())]);
+    frozen.add([("member", member())]);
+    frozen.add([("source", source())]);
+    frozen.add([("quotas", quotas())]);
+    frozen.add([("audit", audit_row())]);
+    frozen.add([("index", AuditedCustomerRow)]);
+    frozen.add([("extent", AuditExtentRow { bytes: 300, oldest: TIME })]);
+    let key = ConfiguredKey {
+        workspace: WORKSPACE,
+        id: "agent".to_owned(),
+        secrets: vec![(KeyDigest([0xE4; 32]), token())],
+    };
+    let keys = ConfiguredKeys { keys: vec![key], at_ms: 300 };
+    frozen.add([("configure-access-keys", RegistryCommand::ConfigureAccessKeys(keys))]);
+    frozen.add(commands());
+    frozen.add(outcomes());
+    add_webhooks(frozen);
+}
+
+fn add_webhooks(frozen: &mut Frozen) {
+    frozen.add([("webhook", webhook())]);
+    frozen.add([("dead-letter", dead_letter())]);
+    let WebhookRow { secret, sent, failure, .. } = webhook();
+    let message =
+        PendingMessage { id: "msg_1".to_owned(), body: "{}".to_owned(), end: sent.clone() };
+    let delivery = DeliveryRow {
+        pending: Some(message.clone()),
+        earlier_secrets: vec![(secret.clone(), TIME)],
+        is_disabled: true,
+    };
+    frozen.add([("delivery", delivery)]);
+    let [id, kind, error] = ["msg_1", "customers.changed", "no response"].map(String::from);
+    let attempt = WebhookAttempt { time: TIME, id, kind, changes: 3, error: Some(error) };
+    frozen.add([("attempts", AttemptsRow(vec![attempt.clone()]))]);
+    let subscription = SubscriptionRow(["*".to_owned()].into());
+    frozen.add([("subscription", subscription.clone())]);
+    let workspace = WORKSPACE;
+    let subscribe =
+        RegistryCommand::SubscribeWebhook { workspace, id: 300, webhook: webhook(), subscription };
+    let deliver = |change| RegistryCommand::ChangeDelivery { workspace, id: 300, change };
+    frozen.add([
+        ("subscribe-webhook", subscribe),
+        ("prepare-delivery", deliver(DeliveryChange::Prepare { after: sent, message })),
+        ("disable-delivery", deliver(DeliveryChange::Disable(failure.unwrap()))),
+        ("rotate-secret", deliver(DeliveryChange::Rotate { secret, at: TIME, until: TIME })),
+        ("record-attempt", deliver(DeliveryChange::Record(attempt))),
+    ]);
+}
+
+fn workspace() -> WorkspaceRow {
     WorkspaceRow {
         id: WorkspaceId(7),
         name: "default".to_owned(),
@@ -30,21 +80,21 @@ fn order_sources() -> BTreeSet<String> {
     BTreeSet::from(["backend".to_owned(), "pos".to_owned()])
 }
 
-pub(crate) fn member() -> MemberRow {
+fn member() -> MemberRow {
     MemberRow {
         peer_address: "node-2:7000".to_owned(),
         http_address: "http://node-2:8080".to_owned(),
-        program: "0.1.0".to_owned(),
+        program: "1.2.3".to_owned(),
         commands: 1,
         draining: true,
     }
 }
 
-pub(crate) fn quotas() -> QuotasRow {
+fn quotas() -> QuotasRow {
     QuotasRow { messages_per_second: 300, lookups_per_second: 2, stored_bytes: 1 << 33 }
 }
 
-pub(crate) fn audit_row() -> AuditRow {
+fn audit_row() -> AuditRow {
     AuditRow {
         index: 300,
         source: "agent".to_owned(),
@@ -56,37 +106,32 @@ pub(crate) fn audit_row() -> AuditRow {
     }
 }
 
-pub(crate) fn webhook() -> WebhookRow {
+fn webhook() -> WebhookRow {
     WebhookRow {
         url: "https://shop.example.com/hooks".to_owned(),
         secret: WebhookSecret([0x5E; 24]),
-        created: super::TIME,
+        created: TIME,
         sent: [(GroupId::Registry, 12), (GroupId::Anchors(2), 300)].into_iter().collect(),
-        failure: Some(WebhookFailure { since: super::TIME, error: "no response".to_owned() }),
+        failure: Some(WebhookFailure { since: TIME, error: "no response".to_owned() }),
         dead_letters: 300,
         replay_through: 3,
     }
 }
 
-pub(crate) fn dead_letter() -> DeadLetterRow {
+fn dead_letter() -> DeadLetterRow {
     DeadLetterRow {
         id: "msg_1".to_owned(),
-        time: super::TIME,
+        time: TIME,
         error: "no response".to_owned(),
         body: "{}".to_owned(),
     }
 }
 
 fn audit_limits() -> AuditLimits {
-    AuditLimits { since: super::TIME, bytes_max: 1 << 27 }
+    AuditLimits { since: TIME, bytes_max: 1 << 27 }
 }
 
-pub(crate) fn first_write_key() -> FirstAccessKeyRow {
-    let right = AccessRight::Write(identity::Trust::Public);
-    FirstAccessKeyRow { workspace: WorkspaceId(7), name: "web-key".to_owned(), right }
-}
-
-pub(crate) fn token() -> AccessKeyRow {
+fn token() -> AccessKeyRow {
     let scopes = ["export", "profiles:read"].map(str::to_owned);
     AccessKeyRow {
         name: "Desk of the agents".to_owned(),
@@ -100,12 +145,12 @@ pub(crate) fn token() -> AccessKeyRow {
     }
 }
 
-pub(crate) fn identity_secret() -> AccessKeyRow {
+fn identity_secret() -> AccessKeyRow {
     let right = AccessRight::VerifyLogins(IdentitySecret::new("secret-of-the-backend"));
     AccessKeyRow::new(WorkspaceId(7), "identity_secrets", right)
 }
 
-pub(crate) fn source() -> SourceRow {
+fn source() -> SourceRow {
     let sample = SourceSample {
         received: Timestamp(300),
         message_id: Some("m-1".to_owned()),
@@ -127,19 +172,11 @@ pub(crate) fn source() -> SourceRow {
     }
 }
 
-pub(crate) fn commands() -> Vec<(&'static str, RegistryCommand)> {
+fn commands() -> Vec<(&'static str, RegistryCommand)> {
     let map = SlotMap { version: 300, ..SlotMap::new(16) };
     vec![
         ("define", RegistryCommand::DefineWorkspace(workspace())),
-        ("keys", RegistryCommand::SetAccessKeys(vec![(KeyDigest([0xE4; 32]), first_write_key())])),
         ("slot-map", RegistryCommand::SetSlotMap(map)),
-        (
-            "admit",
-            RegistryCommand::Admit {
-                peer_address: "node-2:7000".to_owned(),
-                http_address: "http://node-2:8080".to_owned(),
-            },
-        ),
         ("announce", RegistryCommand::Announce { node: 300, member: member() }),
         ("drain", RegistryCommand::SetDraining { node: 300, draining: true }),
         ("forget", RegistryCommand::Forget { node: 300 }),
@@ -155,8 +192,8 @@ pub(crate) fn commands() -> Vec<(&'static str, RegistryCommand)> {
         ),
         ("set-quotas", RegistryCommand::SetQuotas { workspace: WorkspaceId(7), quotas: quotas() }),
         (
-            "admit-with-token",
-            RegistryCommand::AdmitWithToken {
+            "admit",
+            RegistryCommand::Admit {
                 peer_address: "node-2:7000".to_owned(),
                 http_address: "https://node-2:8080".to_owned(),
                 key: [0xAD; 32],
@@ -205,7 +242,7 @@ pub(crate) fn commands() -> Vec<(&'static str, RegistryCommand)> {
                 records: vec![AuditRecord {
                     workspace: WorkspaceId(7),
                     class: AuditClass::Rare,
-                    time: super::TIME,
+                    time: TIME,
                     id: 300,
                     row: AuditRow { outcome: None, ..audit_row() },
                 }],
@@ -249,7 +286,7 @@ pub(crate) fn commands() -> Vec<(&'static str, RegistryCommand)> {
     ]
 }
 
-pub(crate) fn outcomes() -> Vec<(&'static str, RegistryOutcome)> {
+fn outcomes() -> Vec<(&'static str, RegistryOutcome)> {
     vec![
         ("done", RegistryOutcome::Done),
         ("refused", RegistryOutcome::Refused { reason: "another secret".to_owned() }),

@@ -4,7 +4,7 @@ use std::num::{NonZeroU16, NonZeroU64};
 use std::path::PathBuf;
 
 use acquaint_backup::{
-    Archive, NewNode, Reapplied, RestoreOptions, Restored, RestoredShare, Share, restore,
+    Archive, NewNode, Reapplied, RestoreOptions, Restored, RestoredShare, Share,
 };
 use acquaint_node::Timestamp;
 use clap::{Args, value_parser};
@@ -12,6 +12,9 @@ use clap::{Args, value_parser};
 use super::source::Source;
 use crate::exit::{Exit, InvalidArguments};
 use crate::terminal::{self, counted, printable, program};
+
+const WITHOUT_CONFIG: &str = "! the conversion has not seen your keys and connectors, so an ended \
+    key of the file can work again:\n  unless this is a drill, repeat the restore with --config\n";
 
 /// The arguments of a restore.
 #[derive(Debug, Args)]
@@ -57,7 +60,8 @@ struct NewLayout {
     /// Number of nodes that hold each anchors group; 3 by default
     #[arg(long, value_name = "NUMBER", requires = "nodes")]
     replicas: Option<u16>,
-    /// The node whose share to restore; cluster.peer_address by default
+    /// The node whose share to restore; cluster.peer_address by default. A backup of an earlier
+    /// release needs `all`, which writes a folder for each node
     #[arg(long, value_name = "HOST:PORT", requires = "nodes")]
     share: Option<String>,
 }
@@ -115,7 +119,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let anchors_groups = anchors_groups.or(is_configured.then_some(config.anchors_groups));
     let share = layout.into_share(&config.cluster.peer_address)?;
     let identity_groups_min = config.identity_groups;
-    let archive = Archive::current(source.archives(config, None).await?).await?;
+    let archive = Archive::current(source.archives(config.clone(), None).await?).await?;
     let first = format!("restored cluster {} into {}\n", archive.cluster, data_dir.display());
     let options = RestoreOptions {
         data_dir,
@@ -130,8 +134,12 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     };
     let mut progress = super::progress();
     let progress = move |done, all| progress(format!("{done} of {}", counted(all, "object")));
-    let restored = restore(archive, options, progress).await?;
-    terminal::print(&(first + &report(&restored)))?;
+    crate::commands::convert::log_progress(&config)?;
+    let (restored, converted) =
+        acquaint_migrate::restore(archive, options, config, progress).await?;
+    let warning = if source.place.settings.config.is_none() { WITHOUT_CONFIG } else { "" };
+    let converted = converted.map(|report| format!("{report}\n{warning}")).unwrap_or_default();
+    terminal::print(&(converted + &first + &report(&restored)))?;
     Ok(Exit::Success)
 }
 
@@ -156,7 +164,7 @@ pub(crate) fn ledger_report(Reapplied { ended_keys, erasures, unread }: &Reappli
 }
 
 fn report(
-    Restored { cluster, time, anchors_groups, webhooks, reapplied, share }: &Restored,
+    Restored { cluster, time, anchors_groups, webhooks, reapplied, shares, warnings }: &Restored,
 ) -> String {
     let program = program();
     let mut text = format!(
@@ -170,15 +178,23 @@ fn report(
         );
     }
     text += &ledger_report(reapplied);
-    if let Some(RestoredShare { node, groups, warnings }) = share {
-        text.extend(warnings.iter().map(|warning| format!("! {}\n", printable(warning))));
+    text.extend(warnings.iter().map(|warning| format!("! {}\n", printable(warning))));
+    for RestoredShare { node, groups, address, folder } in shares {
         let groups = Vec::from_iter(groups.iter().map(ToString::to_string)).join(", ");
+        text += &format!("node {node} holds {groups}\n");
+        if let Some(folder) = folder {
+            text += &format!("  the folder {folder} is the data directory of {address}\n");
+        }
+    }
+    if let Some(share) = shares.first() {
+        text += &match share.folder {
+            Some(_) => format!("next: copy each folder to its node of cluster {cluster}\n"),
+            None => format!("next: restore the other shares; each must name cluster {cluster}\n"),
+        };
         return text
             + &format!(
-                "node {node} holds {groups}\n\
-             next: restore the other shares; each must name cluster {cluster}\n\
-             then start all nodes with anchors_groups = {anchors_groups}\n\
-             if they replace the old cluster, run `{program} backup create`\n"
+                "then start all nodes with anchors_groups = {anchors_groups}\n\
+                 if they replace the old cluster, run `{program} backup create`\n"
             );
     }
     text + &format!(

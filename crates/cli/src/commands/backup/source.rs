@@ -53,6 +53,7 @@ impl Place {
         }
         let target =
             Target::new(url.parse().map_err(InvalidArguments)?, BackupKey::read(&key_file)?)?;
+        let target = target.with_foreign_erasures(acquaint_migrate::old_erasures);
         Ok(target.with_backoff(self.backoff()))
     }
 

@@ -4,6 +4,7 @@
 use std::time::{Duration, Instant};
 
 use acquaint_api::ErrorCode;
+use acquaint_api::cluster::{DrainBody, TransferBody};
 use acquaint_client::Client;
 use anyhow::bail;
 use clap::Args;
@@ -109,7 +110,7 @@ async fn has_layout(client: &Client) -> bool {
 pub(super) async fn transfer_leader(arguments: TransferLeader) -> anyhow::Result<Exit> {
     let (client, group) = (arguments.connection.client()?, &arguments.group);
     let node = Node::find(&client, &arguments.node).await?;
-    client.transfer_leader(group, node.id).await?;
+    client.transfer_leader(group, &TransferBody { to: node.id }).await?;
     terminal::print(&format!("{node} leads {group}\n"))?;
     Ok(Exit::Success)
 }
@@ -117,7 +118,7 @@ pub(super) async fn transfer_leader(arguments: TransferLeader) -> anyhow::Result
 pub(super) async fn drain(arguments: Drain) -> anyhow::Result<Exit> {
     let client = arguments.connection.client()?;
     let node = Node::find(&client, &arguments.node).await?;
-    client.drain_node(node.id, !arguments.off).await?;
+    client.drain_node(node.id, &DrainBody { draining: !arguments.off }).await?;
     if arguments.off {
         terminal::print(&format!("{node} may lead again\n"))?;
         return Ok(Exit::Success);

@@ -27,6 +27,7 @@ pub(super) struct Recover {
 }
 
 pub(super) async fn recover(arguments: &Recover) -> anyhow::Result<Exit> {
+    acquaint_migrate::check_converted(&arguments.data_dir)?;
     let mut survivor = Survivor::open(&arguments.data_dir)?;
     terminal::print(&report(&survivor))?;
     let unread = match arguments.without_ledger {

@@ -104,6 +104,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         "1. starting a node{place} with its store in {}\n",
         arguments.data_dir.display()
     ))?;
+    super::convert::at_start(&config).await?;
     let node = Node::open(config.clone()).await?;
 
     let (stop, stopped) = oneshot::channel::<()>();

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MatchRequest,
+    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MatchRequest,
 };
 use acquaint_api::{ErrorCode, ReadOptions};
 use acquaint_client::{Client, ClientError};
@@ -228,12 +228,14 @@ async fn all_steps(
     accept: &[Hold],
     yes: bool,
 ) -> Result<BulkMergeBody, ClientError> {
+    let at = ReadOptions::default();
     let mut all = BulkMergeBody::default();
     loop {
-        let request = BulkMergeStep { above: Some(above), accept: names(accept), page: all.next };
+        let request =
+            BulkMergeRequest { above: Some(above), accept: names(accept), page: all.next };
         let step = match yes {
-            true => patiently(|| client.merge_duplicates_accepting(&request)).await,
-            false => patiently(|| client.preview_duplicates_accepting(&request)).await,
+            true => patiently(|| client.merge_duplicates(&request)).await,
+            false => patiently(|| client.preview_duplicates(&request, &at)).await,
         };
         let step = step.inspect_err(|error| {
             if yes && (all.run.is_some() || error.is_retryable()) {

@@ -96,11 +96,7 @@ pub(super) fn merge(all: &BulkMergeBody, above: f64, accept: &[Hold]) -> String 
 fn held(pairs: &[DuplicateBody], above: f64) -> String {
     let rows = Hold::ALL.into_iter().filter_map(|hold| {
         let (name, detail) = hold.describe();
-        // A node of an earlier release reports only `hold`.
-        let has_reason = |pair: &&DuplicateBody| {
-            let first = pair.hold.iter().map(|hold| &hold.reason);
-            first.chain(&pair.reasons).any(|reason| reason == name)
-        };
+        let has_reason = |pair: &&DuplicateBody| pair.reasons.iter().any(|reason| reason == name);
         let count = pairs.iter().filter(has_reason).count() as u64;
         let alone = pairs.iter().filter(|pair| pair.reasons == [name]).count() as u64;
         (count > 0).then(|| [name.to_owned(), grouped(count), grouped(alone), detail.to_owned()])

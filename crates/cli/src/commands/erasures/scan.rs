@@ -43,6 +43,7 @@ pub(super) fn run(arguments: Arguments, json: bool) -> anyhow::Result<Exit> {
         Some(path) => path,
         None => source.layers(Vec::new()).load()?.0.data_dir,
     };
+    acquaint_migrate::check_converted(&root)?;
     let findings = acquaint_scan::scan(&root, &texts)?;
     let Findings { files, found, unreadable } = &findings;
     anyhow::ensure!(files + unreadable.len() > 0, "{} has no files", root.display());

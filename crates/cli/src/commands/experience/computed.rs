@@ -122,10 +122,8 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
                 None => definition.request(),
             };
             let client = target.connection.client()?;
-            let stored = client.put_checked_computed_trait(&name, &request).await?;
-            target
-                .output
-                .print(&stored, |one| definition_text(&one.definition) + &warnings(&one.warnings))
+            let stored = client.put_computed_trait(&name, &request).await?;
+            target.output.print(&stored, |one| definition_text(one) + &warnings(&one.warnings))
         }
         Command::Delete(Named { name, rest }) => {
             rest.client()?.delete_computed_trait(&name).await?;

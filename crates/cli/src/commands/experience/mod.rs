@@ -9,7 +9,7 @@ pub(super) mod text;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use acquaint_api::experience::ForecastRequest;
+use acquaint_api::experience::{ExperienceSettings, ForecastRequest};
 use acquaint_api::limits::DEFINITIONS_BYTES_MAX;
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
@@ -63,7 +63,8 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
             })
         }
         Command::Set { file, target } => {
-            let body = target.connection.client()?.set_experience(&document(&file)?).await?;
+            let settings = ExperienceSettings(document(&file)?);
+            let body = target.connection.client()?.set_experience(&settings).await?;
             target.output.print(&body, |_| "the settings are in force\n".to_owned())
         }
         Command::Fit { until, holdout_days, target } => {

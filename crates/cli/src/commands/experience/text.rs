@@ -184,15 +184,13 @@ pub(super) fn segment(one: &SegmentBody) -> String {
         one.trigger.backfill.then(|| "fires for stored history".to_owned()),
     ];
     let lines = lines.iter().flatten().map(|line| format!("  {}\n", printable(line)));
-    let notes = notes(false, &one.bounds);
+    let notes = notes(&one.bounds);
     format!("{}: {}\n{}{notes}", one.name, size(one), lines.collect::<String>())
 }
 
-/// A line for each reached bound. An earlier release only says whether it has truncated.
-fn notes(is_truncated: bool, bounds: &[EvaluationBound]) -> String {
-    let unnamed =
-        (is_truncated && bounds.is_empty()).then_some(&EvaluationBound::CustomerInteractions);
-    bounds.iter().chain(unnamed).map(|bound| format!("note: {}\n", bound.says())).collect()
+/// A line for each reached bound.
+fn notes(bounds: &[EvaluationBound]) -> String {
+    bounds.iter().map(|bound| format!("note: {}\n", bound.says())).collect()
 }
 
 pub(super) fn members(page: &MembersBody) -> String {
@@ -206,7 +204,7 @@ pub(super) fn members(page: &MembersBody) -> String {
     text.extend(page.next.as_ref().map(|next| format!("continue with --page {next}\n")));
     text.extend(page.fields.iter().map(|field| printable(&coverage_text(field)) + "\n"));
     text += &warnings(&page.warnings);
-    text += &notes(page.truncated, &page.bounds);
+    text += &notes(&page.bounds);
     text + &building(page.building)
 }
 
@@ -241,7 +239,7 @@ pub(super) fn membership(body: &MembershipBody) -> String {
     text.push_str(&table(["condition", "result", "value", "since"], rows));
     let until = body.next_change.as_deref().map(minute);
     text.extend(until.map(|time| format!("without a message, this holds at least until {time}\n")));
-    text + &notes(body.truncated, &body.bounds)
+    text + &notes(&body.bounds)
 }
 
 pub(super) fn transitions(page: &TransitionsBody) -> String {

@@ -1,7 +1,7 @@
 //! `acquaint identity doctor`: problems of senders and identifiers, each with its remedy.
 
-use acquaint_api::profiles::FindingBody;
-use acquaint_api::{DoctorReport, WarningBody};
+use acquaint_api::WarningBody;
+use acquaint_api::profiles::{DoctorBody, FindingBody};
 use clap::Args;
 
 use crate::connect::Connection;
@@ -18,7 +18,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let report = arguments.connection.client()?.doctor_report().await?;
+    let report = arguments.connection.client()?.doctor().await?;
     match arguments.json {
         true => terminal::print_json(&report)?,
         false => terminal::print(&text(&report))?,
@@ -26,7 +26,8 @@ pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
-fn text(DoctorReport { check: report, warnings, .. }: &DoctorReport) -> String {
+fn text(report: &DoctorBody) -> String {
+    let warnings = &report.warnings;
     let mut text: String = warnings.iter().map(warning).collect();
     text.extend(report.findings.iter().map(finding));
     if !warnings.is_empty() {
@@ -68,7 +69,7 @@ fn finding(finding: &FindingBody) -> String {
 
 #[cfg(test)]
 mod tests {
-    use acquaint_api::profiles::{DoctorBody, FindingCode};
+    use acquaint_api::profiles::FindingCode;
 
     use super::*;
 
@@ -84,7 +85,8 @@ mod tests {
             sample_identifiers: vec!["anonymous_id:a".to_owned(), "anonymous_id:b".to_owned()],
             sample_message_ids: Vec::new(),
         };
-        let report = DoctorBody { findings: vec![finding], identifiers: 12, complete: false };
+        let report =
+            DoctorBody { findings: vec![finding], identifiers: 12, ..DoctorBody::default() };
         let expected = "\
 web: anonymous_only
   No visitor logs in.
@@ -94,9 +96,8 @@ web: anonymous_only
 1 finding, 12 identifiers examined
 this is a random part of the workspace: there can be more findings
 ";
-        assert_eq!(text(&DoctorReport::new(report, Vec::new())), expected);
+        assert_eq!(text(&report), expected);
         let healthy = DoctorBody { complete: true, ..DoctorBody::default() };
-        let healthy = DoctorReport::new(healthy, Vec::new());
         assert_eq!(text(&healthy), "no findings, 0 identifiers examined\n");
     }
 }

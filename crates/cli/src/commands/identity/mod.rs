@@ -1,7 +1,6 @@
 //! `acquaint identity`: the identity resolution of a workspace. Single identifiers are the subject
 //! of `explain` and `facts`.
 
-mod changes;
 mod doctor;
 mod hash;
 mod live_evidence;
@@ -25,8 +24,6 @@ pub(crate) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// List the changes of profile ids; `acquaint changes` has all changes
-    Changes(changes::Arguments),
     /// Find senders and identifiers that keep customers apart, and what to do about them
     Doctor(doctor::Arguments),
     /// Compute the hash that proves a login in public messages, as your backend does
@@ -51,7 +48,6 @@ enum Command {
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
-        Command::Changes(arguments) => changes::run(arguments).await,
         Command::Doctor(arguments) => doctor::run(arguments).await,
         Command::Hash(arguments) => hash::run(&arguments),
         Command::Rebuild(arguments) => rebuild::run(arguments).await,

@@ -250,9 +250,8 @@ fn epochs_text(rules: &RulesBody) -> String {
 }
 
 fn line(epoch: &EpochBody) -> String {
-    let algorithm = epoch.algorithm.unwrap_or(1);
     format!(
-        "{}  {}  {}: {} (algorithm {algorithm})",
+        "{}  {}  {}: {}",
         epoch.epoch,
         epoch.time,
         printable(&epoch.author),

@@ -6,6 +6,7 @@
 mod choices;
 mod effect;
 mod failure;
+mod old_export;
 mod preview;
 mod questions;
 mod reading;
@@ -24,6 +25,7 @@ use acquaint_import::{Exported, File, Item, Summary, Warnings};
 use clap::Args;
 
 use self::failure::reported;
+use self::old_export::Translation;
 use self::preview::Opened;
 use self::reading::Reading;
 use self::undo::Undo;
@@ -158,7 +160,11 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
         load_snapshot(&client, plan, &options, rejects).await
     } else {
         let exported = lines.exported();
-        load(&client, lines, &exported, &options, progress, rejects).await
+        let (translation, lines) = Translation::begin(&client, lines, arguments.retries).await?;
+        match load(&client, lines, &exported, &options, progress, rejects).await {
+            Ok(summary) => translation.finish(&client, &options).await.map(|()| summary),
+            failed => failed,
+        }
     };
     let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
     summary.undo = (summary.added() > summary.unmarked).then_some(command);

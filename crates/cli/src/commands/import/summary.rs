@@ -63,9 +63,7 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
     }
     if summary.unmarked > 0 {
         let messages = counted(summary.unmarked, "message");
-        text.push_str(&format!(
-            "{messages} cannot be taken back: the key is public, or a node needs an upgrade\n"
-        ));
+        text.push_str(&format!("{messages} cannot be taken back: the key is public\n"));
     }
     if let Some(command) = &summary.undo {
         text.push_str(&format!("{}\n", undo::advice(command)));

@@ -110,14 +110,7 @@ impl Undo<'_> {
 }
 
 fn stopped(error: ClientError, counts: &Counts) -> anyhow::Error {
-    let context = match error {
-        ClientError::Refused { status: 404, .. } => {
-            "cannot undo an import on a node of an earlier version".to_owned()
-        }
-        _ => format!(
-            "undo stopped after {}; it is safe to repeat",
-            counted(counts.messages, "message")
-        ),
-    };
+    let undone = counted(counts.messages, "message");
+    let context = format!("undo stopped after {undone}; it is safe to repeat");
     anyhow::Error::new(error).context(context)
 }

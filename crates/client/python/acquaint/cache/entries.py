@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ..error import AcquaintError
-from ..models import DerivedChangesBody
+from ..models import ChangesBody
 
 # The `max_staleness` of each request in seconds. With it, a node rarely has to ask the leaders.
 NODE_STALENESS = 0.5
@@ -104,7 +104,7 @@ class Entries:
         if len(self._entries) > self._entries_max:
             self._remove(next(iter(self._entries)))
 
-    def apply(self, page: DerivedChangesBody, sent: float) -> None:
+    def apply(self, page: ChangesBody, sent: float) -> None:
         """Applies the page that was requested at the time `sent`."""
         if any(change["kind"] == "everything" for change in page["changes"]):
             self._clear()

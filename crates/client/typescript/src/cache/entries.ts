@@ -6,7 +6,7 @@
 //   is not followed, and lives for a second.
 // - A read that a change has overtaken is not stored.
 
-import type { DerivedChangesBody } from "../models.js";
+import type { ChangesBody } from "../models.js";
 import { AcquaintError } from "../transport.js";
 
 /** The `max_staleness` of each request. With it, a node rarely has to ask the leaders. */
@@ -108,7 +108,7 @@ export class Entries {
   }
 
   /** Applies the page that was requested at the time `sent`. */
-  apply(page: DerivedChangesBody, sent: number): void {
+  apply(page: ChangesBody, sent: number): void {
     if (page.changes.some(({ kind }) => kind === "everything")) this.#clear();
     const ids = new Set(page.changes.flatMap((change) => [...change.old, ...change.new]));
     for (const id of ids) this.#keysById.get(id)?.forEach((key) => this.#remove(key));

@@ -1,7 +1,7 @@
 // The loop that applies the feed of changes to the entries of a cache.
 
 import { POLL_PAUSE_MS } from "../changes.js";
-import type { DerivedChangesBody } from "../models.js";
+import type { ChangesBody } from "../models.js";
 import type { AcquaintError } from "../transport.js";
 import { type Entries, NODE_STALENESS_MS } from "./entries.js";
 import { asFailure, type Nodes } from "./nodes.js";
@@ -65,7 +65,7 @@ export class Follower {
     };
     const call = { query, signal: this.#stopping.signal };
     const transport = this.nodes.transport(node);
-    const page = await transport.request<DerivedChangesBody>("GET", "/v1/changes", call);
+    const page = await transport.request<ChangesBody>("GET", "/v1/changes", call);
     this.entries.apply(page, sent);
     this.#cursor = page.cursor;
     return page.more && page.changes.length > 0 ? 0 : POLL_PAUSE_MS;

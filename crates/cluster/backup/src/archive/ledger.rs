@@ -6,19 +6,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_storage::row::ErasureRow;
-use futures::StreamExt;
+use acquaint_storage::row::{ErasureRow, NodeRow};
+use futures::{Stream, StreamExt};
 
-use super::objects::{Erasures, Ledger, Mark, Point};
+use super::objects::{Decision, Ledger, Point};
 use super::{Archive, number, whole};
-use crate::Error;
 use crate::error::unless_lost;
 use crate::target::Listed;
+use crate::{Error, Target};
 
 /// The content of the ledgers of a target.
 #[derive(Default)]
-pub(crate) struct Decisions {
-    pub(crate) keys: Vec<Mark>,
+pub struct Decisions {
+    pub(crate) keys: Vec<Decision>,
     /// An erasure can occur several times. Its most complete plan comes first.
     pub(crate) erasures: Vec<ErasureRow>,
     /// The reasons why parts of the ledgers were not read.
@@ -37,15 +37,32 @@ pub(crate) enum Dispensable<'a> {
 impl Ledger {
     /// The number of the last object with erasures that its writer knew.
     pub(crate) fn erasures(&self) -> u64 {
-        let last = |mark: &Mark| match mark {
-            Mark::Erasures { last } => Some(*last),
-            Mark::KeyEnded { .. } => None,
+        let last = |decision: &Decision| match decision {
+            Decision::Erasures { last } => Some(*last),
+            Decision::KeyEnded { .. } => None,
         };
         self.0.iter().filter_map(last).max().unwrap_or(0)
     }
 }
 
 impl Decisions {
+    /// No decisions, because the ledgers were not read for this reason.
+    pub fn unread(reason: &str) -> Self {
+        Self { unread: vec![reason.to_owned()], ..Self::default() }
+    }
+
+    /// Reads what is left of the ledgers of a node's cluster and its relatives. Also returns the
+    /// generation of a cluster that takes over from them.
+    pub async fn of_survivor(target: Target, node: &NodeRow) -> Result<(Self, u32), Error> {
+        let archive = Archive::of_node(target, node);
+        let mut decisions = archive.decisions(Dispensable::All).await?;
+        if !archive.has_data().await? {
+            let Archive { target, cluster, .. } = &archive;
+            decisions.unread.push(format!("{} has no backup of cluster {cluster}", target.url));
+        }
+        Ok((decisions, archive.next_generation().await?))
+    }
+
     /// The value of a read, or `None` if its object is lost and dispensable.
     fn unless_unread<T>(
         &mut self,
@@ -72,6 +89,16 @@ impl Archive {
         self.target.list(&self.name("erasures"), number).await
     }
 
+    /// The erasures in the objects with these numbers. `None` stands for an intact object in a
+    /// format that the target cannot read.
+    pub(crate) fn read_erasures(
+        &self,
+        numbers: impl Iterator<Item = u64>,
+    ) -> impl Stream<Item = Result<Option<Vec<ErasureRow>>, Error>> + Unpin {
+        let names = Vec::from_iter(numbers.map(|number| self.erasures_name(number)));
+        self.read_with(names.into_iter(), self.target.erasures_decoder())
+    }
+
     /// The number of the last object with erasures, even if it is lost. 0 if there was none.
     pub(crate) async fn last_erasures(&self) -> Result<u64, Error> {
         let named = unless_lost(self.last_ledger().await)?.map_or(0, |ledger| ledger.erasures());
@@ -88,13 +115,13 @@ impl Archive {
         if let Some(point) = unless_lost(self.point(last).await)? {
             return self.ledger(&point).await;
         }
-        let (folder, mut marks) = (self.name("ledger"), BTreeSet::new());
+        let (folder, mut decisions) = (self.name("ledger"), BTreeSet::new());
         let names = self.target.list(&folder, whole).await?.into_keys();
         let mut ledgers = self.read::<Ledger>(names.map(|name| format!("{folder}/{name}")));
         while let Some(ledger) = ledgers.next().await {
-            marks.extend(ledger?.0);
+            decisions.extend(ledger?.0);
         }
-        Ok(Ledger(marks.into_iter().collect()))
+        Ok(Ledger(decisions.into_iter().collect()))
     }
 
     /// The decisions of this cluster and of its relatives.
@@ -126,21 +153,26 @@ impl Archive {
     ) -> Result<(), Error> {
         let ledger = found.unless_unread(self.last_ledger().await, dispensable)?;
         let named = ledger.as_ref().map_or(0, Ledger::erasures);
-        let marks = ledger.into_iter().flat_map(|ledger| ledger.0);
-        found.keys.extend(marks.filter(|mark| matches!(mark, Mark::KeyEnded { .. })));
+        let decisions = ledger.into_iter().flat_map(|ledger| ledger.0);
+        found
+            .keys
+            .extend(decisions.filter(|decision| matches!(decision, Decision::KeyEnded { .. })));
         let included = match dispensable {
             Dispensable::Only { included, .. } => included,
             Dispensable::All => 0,
         };
         let numbers = 1..=self.listed_erasures().await?.into_keys().fold(named, u64::max);
-        let pages = self.read::<Erasures>(numbers.clone().map(|number| self.erasures_name(number)));
-        let mut pages = pages.zip(futures::stream::iter(numbers));
+        let mut pages = self.read_erasures(numbers.clone()).zip(futures::stream::iter(numbers));
         while let Some((page, number)) = pages.next().await {
             let page = match number <= included {
                 true => unless_lost(page)?,
                 false => found.unless_unread(page, dispensable)?,
             };
-            found.erasures.extend(page.into_iter().flat_map(|page| page.0));
+            let Some(intact) = page else { continue };
+            found.erasures.extend(intact.ok_or_else(|| {
+                let name = self.erasures_name(number);
+                Error::Refused(format!("the object {name} of the backup has an unknown format"))
+            })?);
         }
         Ok(())
     }

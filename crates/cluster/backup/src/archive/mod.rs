@@ -18,7 +18,7 @@ mod prune;
 pub(crate) mod verify;
 
 use acquaint_profile::Timestamp;
-use acquaint_storage::codec::Stored;
+use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::NodeRow;
 use data_encoding::HEXLOWER;
 use futures::stream::{self, Stream, StreamExt};
@@ -73,7 +73,7 @@ impl Archive {
         Self { target, cluster: HEXLOWER.encode(&node.cluster), generation: node.generation }
     }
 
-    /// Restricts the folder of this backup in a directory, which an earlier release has left
+    /// Restricts the folder of this backup in a directory, which a copy can have left
     /// readable. A share that hangs must not delay the start, so this does not wait.
     pub(crate) fn make_private(&self) {
         let Some(folder) = self.target.directory().map(|root| root.join(self.name(""))) else {
@@ -248,9 +248,18 @@ impl Archive {
         &self,
         names: impl Iterator<Item = String>,
     ) -> impl Stream<Item = Result<T, Error>> + Unpin {
-        let read = |name| {
+        self.read_with(names, codec::decode::<T>)
+    }
+
+    /// The same with a function that decodes each.
+    fn read_with<T: Send + 'static>(
+        &self,
+        names: impl Iterator<Item = String>,
+        decode: impl Fn(&[u8]) -> Result<T, acquaint_storage::Error> + Copy + Send + 'static,
+    ) -> impl Stream<Item = Result<T, Error>> + Unpin {
+        let read = move |name| {
             let target = self.target.clone();
-            tokio::spawn(async move { target.get(name).await })
+            tokio::spawn(async move { target.get_with(name, decode).await })
         };
         stream::iter(names).map(read).buffered(READS_MAX).map(|joined| joined?)
     }

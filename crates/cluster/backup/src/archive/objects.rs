@@ -29,7 +29,7 @@ pub(crate) struct Point {
     pub(crate) pages: u32,
     /// The size of all pages of the chain so far.
     pub(crate) chain_bytes: u64,
-    /// The version of commands that a program needs to restore it.
+    /// The version of its commands, and so the format of its entries and of the rows of its chain.
     pub(crate) commands: u16,
     /// The fingerprint of the ledger at this time.
     pub(crate) ledger: u64,
@@ -75,11 +75,11 @@ pub(crate) struct Entries(pub(crate) Vec<(GroupId, Vec<Bytes>)>);
 
 /// The decisions that a restore to an earlier time must not undo.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Ledger(pub(crate) Vec<Mark>);
+pub(crate) struct Ledger(pub(crate) Vec<Decision>);
 
 /// A decision in the ledger. New kinds go to the end.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum Mark {
+pub(crate) enum Decision {
     /// A secret of an access key is revoked, or has an expiry.
     KeyEnded { digest: KeyDigest, revoked_ms: Option<i64>, expires_ms: Option<i64> },
     /// The objects with erasures, up to this number. The point has their plans.
@@ -99,4 +99,10 @@ macro_rules! first_version {
     )+};
 }
 
-first_version!(Point, Head, Base, Claim, Rows, Entries, Ledger, Erasures);
+first_version!(Point, Head, Base, Claim, Rows, Entries, Ledger);
+
+/// A ledger is never pruned, so it can have objects of other versions ([`crate::ForeignErasures`]).
+impl Stored for Erasures {
+    const NAME: &'static str = "BackupErasures";
+    const VERSION: u8 = 2;
+}

@@ -5,7 +5,7 @@ use acquaint_storage::row::EntryRow;
 use futures::{Stream, StreamExt};
 
 use super::Archive;
-use super::objects::{Entries, Erasures, Point, Rows};
+use super::objects::{Entries, Point, Rows};
 use crate::Error;
 
 /// The points whose entries are read ahead together.
@@ -82,8 +82,7 @@ impl Archive {
         if let Some(last) = previous {
             found.check(self.ledger(&last).await)?;
         }
-        let names = (1..=self.last_erasures().await?).map(|number| self.erasures_name(number));
-        let mut pages = self.read::<Erasures>(names);
+        let mut pages = self.read_erasures(1..=self.last_erasures().await?);
         while let Some(page) = pages.next().await {
             found.check(page)?;
             progress(found.objects);

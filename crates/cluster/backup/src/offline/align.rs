@@ -9,11 +9,10 @@ use acquaint_identity::{Evidence, FactId, RowPrefix, RowValue, Statement};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 use acquaint_replica::FIRST_EPOCH;
 use acquaint_storage::command::{
-    AnchorsCommand, COMMANDS, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage,
-    RevokeStatements,
+    AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
 };
 use acquaint_storage::row::{
-    Causes, FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
+    Causes, FeedPosition, IdentityRow, OutboxRow, RefoldsRow, RevokedScope, StrandRow, WatermarkRow,
 };
 use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
 
@@ -44,7 +43,7 @@ impl Offline {
                     let (fact, revoked) = (row.fact.id, row.undone.is_none());
                     match &row.fact.statement {
                         Statement::RevokeStatements(source) if revoked => {
-                            sources.insert((source.0.clone(), fact));
+                            sources.insert((RevokedScope::parse(&source.0), fact));
                         }
                         Statement::RevokeMessage(named) => {
                             in_force.extend(revoked.then_some((workspace, fact)));
@@ -88,19 +87,19 @@ impl Offline {
     fn align_sources(
         &mut self,
         workspace: WorkspaceId,
-        wanted: &BTreeSet<(String, FactId)>,
+        wanted: &BTreeSet<(RevokedScope, FactId)>,
     ) -> Result<(), Error> {
         for group in self.current.clone() {
             let row = self.store.view().get::<RefoldsRow>(&Key::Refolds { group })?;
             let sources = row.and_then(|mut row| row.revoked.remove(&workspace));
             let mut known = BTreeSet::new();
-            for (source, revocation) in sources.unwrap_or_default() {
-                known.extend(revocation.facts.into_iter().map(|fact| (source.clone(), fact)));
+            for (scope, revocation) in sources.unwrap_or_default() {
+                known.extend(revocation.facts.into_iter().map(|fact| (scope.clone(), fact)));
             }
             for pair in known.difference(wanted).chain(wanted.difference(&known)) {
-                let ((source, fact), revoked) = (pair.clone(), wanted.contains(pair));
-                let change = RevokeStatements { workspace, source, fact, revoked };
-                self.apply(group, &AnchorsCommand::revoking(change, COMMANDS))?;
+                let ((scope, fact), revoked) = (pair.clone(), wanted.contains(pair));
+                let change = RevokeStatements { workspace, scope, fact, revoked };
+                self.apply(group, &AnchorsCommand::Refold(Some(change)))?;
             }
         }
         Ok(())

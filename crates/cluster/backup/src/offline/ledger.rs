@@ -8,7 +8,7 @@ use acquaint_storage::{GroupId, Key, Read};
 use super::Offline;
 use crate::Error;
 use crate::archive::ledger::Decisions;
-use crate::archive::objects::Mark;
+use crate::archive::objects::Decision;
 
 /// The decisions that the rows lacked, and that the ledgers have put into force again.
 #[derive(Clone, Debug, Default)]
@@ -22,7 +22,8 @@ pub struct Reapplied {
 }
 
 impl Offline {
-    pub(super) fn reapply(&self, decisions: Decisions) -> Result<Reapplied, Error> {
+    /// Puts the decisions into force that the rows lack.
+    pub fn reapply(&self, decisions: Decisions) -> Result<Reapplied, Error> {
         let Decisions { keys, erasures, unread } = decisions;
         Ok(Reapplied {
             ended_keys: self.end_keys(keys)?,
@@ -32,13 +33,13 @@ impl Offline {
     }
 
     /// Gives each key the earliest end that any ledger has. Returns the ids of the changed ones.
-    fn end_keys(&self, marks: Vec<Mark>) -> Result<BTreeSet<String>, Error> {
+    fn end_keys(&self, decisions: Vec<Decision>) -> Result<BTreeSet<String>, Error> {
         // A file can take a removal back, so the end that a command has set comes before it.
         let order = |end: &i64| (*end == AccessKeyRow::REMOVED_MS, *end);
         let earliest = |one: Option<i64>, other| one.into_iter().chain(other).min_by_key(order);
         let (mut batch, mut ended) = (self.store.batch(GroupId::Registry), BTreeSet::new());
-        for mark in marks {
-            let Mark::KeyEnded { digest, revoked_ms, expires_ms } = mark else { continue };
+        for decision in decisions {
+            let Decision::KeyEnded { digest, revoked_ms, expires_ms } = decision else { continue };
             let key = Key::AccessKey { digest };
             // The key can be newer than the restored rows, and the file can still have its secret.
             let row = batch.get::<AccessKeyRow>(&key)?.unwrap_or_else(|| {

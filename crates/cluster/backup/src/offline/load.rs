@@ -47,7 +47,7 @@ pub(super) fn still_restorable(base: &Base, reached: Option<&Point>) -> String {
 }
 
 /// The items of a stream, on a thread that may block.
-fn blocking<T>(mut stream: impl Stream<Item = T> + Unpin) -> impl Iterator<Item = T> {
+pub(super) fn blocking<T>(mut stream: impl Stream<Item = T> + Unpin) -> impl Iterator<Item = T> {
     std::iter::from_fn(move || Handle::current().block_on(stream.next()))
 }
 
@@ -93,7 +93,10 @@ impl Source<'_> {
             self.load_rows(store, pass, &mut count).map_err(|error| error.advised(OTHER_BASE))?;
             let mut offline = Offline::new(store.clone(), old, applied)?;
             offline.current.retain(|group| pass.groups.contains(group));
-            self.replay(&mut offline, &pass.groups, &mut count)?;
+            self.for_entries(&pass.groups, &mut count, |group, entries| {
+                offline.replay(group, entries)?;
+                Ok::<_, Error>(offline.applied.at(group))
+            })?;
             offline.align_revocations()?;
             if new.anchors_groups != old.anchors_groups {
                 offline.finish_refolds()?;
@@ -161,28 +164,40 @@ impl Source<'_> {
         Ok(())
     }
 
-    fn replay(
+    /// The pages of the base, in the order of their keys.
+    pub(super) fn rows(self) -> impl Iterator<Item = Result<Vec<(Bytes, Bytes)>, Error>> {
+        let Self { archive, base, .. } = self;
+        let names = (0..base.pages).map(move |page| archive.rows_name(base.point.number, page));
+        let pages = blocking(archive.read::<Rows>(names));
+        pages.map(|page| page.map(|rows| rows.0).map_err(|error| error.advised(OTHER_BASE)))
+    }
+
+    /// Calls `take` with consecutive entries of these groups. It returns the index that the group
+    /// has reached.
+    pub(super) fn for_entries<E: From<Error>>(
         self,
-        offline: &mut Offline,
         groups: &[GroupId],
         count: &mut impl FnMut(),
-    ) -> Result<(), Error> {
+        mut take: impl FnMut(GroupId, &[Bytes]) -> Result<u64, E>,
+    ) -> Result<(), E> {
         let Self { archive, base, points } = self;
         let names = points
             .iter()
             .flat_map(|point| (0..point.pages).map(|page| archive.entries_name(point, page)));
         let (mut pages, mut reached) = (blocking(archive.read::<Entries>(names)), None);
+        let mut indexes = base.indexes.clone();
         for point in points {
             for page in pages.by_ref().take(point.pages as usize) {
                 let page = page.map_err(|error| error.advised(&still_restorable(base, reached)))?;
                 for (group, entries) in page.0.iter().filter(|(group, _)| groups.contains(group)) {
-                    offline.replay(*group, entries)?;
+                    indexes.set(*group, take(*group, entries)?);
                 }
                 count();
             }
-            if groups.iter().any(|group| offline.applied.at(*group) < point.indexes.at(*group)) {
+            if groups.iter().any(|group| indexes.at(*group) < point.indexes.at(*group)) {
                 let name = archive.point_name(point.number);
-                return Err(Error::Damaged { name, reason: "log entries before it are missing" });
+                let reason = "log entries before it are missing";
+                return Err(Error::Damaged { name, reason }.into());
             }
             reached = Some(point);
         }

@@ -8,7 +8,8 @@ mod align;
 mod erasures;
 pub(crate) mod ledger;
 mod load;
-mod new_cluster;
+pub(crate) mod new_cluster;
+pub(crate) mod nodes;
 pub(crate) mod recover;
 mod regroup;
 pub(crate) mod restore;
@@ -24,7 +25,7 @@ use acquaint_consensus::{At, Machine};
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::detached_machine;
 use acquaint_storage::codec::{self, Stored};
-use acquaint_storage::command::{AnchorsCommand, Caused, Command, RevokeMessage};
+use acquaint_storage::command::{AnchorsCommand, Command, RevokeMessage};
 use acquaint_storage::row::{EntryRow, FeedCursor, PayloadRow, WorkspaceRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, SlotMap, Store, StoreOptions};
 
@@ -83,7 +84,7 @@ impl Offline {
                 continue;
             }
             if matches!(group, GroupId::Anchors(_)) && !AnchorsCommand::is_ingest(&command) {
-                match codec::decode::<Caused<AnchorsCommand>>(&command)?.command {
+                match codec::decode(&command)? {
                     // The identity group may end before it has received these rows.
                     AnchorsCommand::TrimOutbox { .. } => continue,
                     AnchorsCommand::Revoke(message) => self.revocations.push(message),

@@ -1,43 +1,45 @@
-//! Makes a store that of a node of a new cluster: of its first one, or of one with a share.
+//! Makes a store that of a node whose cluster begins with this state.
 //!
-//! - The cluster has a new id, so nodes, positions and cursors of the old one are refused. Nothing
-//!   of the old nodes and their layout stays.
+//! - After a restore or a recovery the cluster has a new id, so nodes, positions and cursors of the
+//!   old one are refused. Nothing of the old nodes and their layout stays.
 //! - All logs are empty, and begin above the highest old index: strands, audit records and node ids
 //!   contain indexes. Nodes that join receive snapshots.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::IdentifierId;
-use acquaint_replica::members::{self, FIRST_NODE};
-use acquaint_replica::version::PROGRAM;
-use acquaint_storage::command::COMMANDS;
+use acquaint_replica::members::FIRST_NODE;
 use acquaint_storage::row::{
-    BackupRow, FeedCursor, FeedPosition, LayoutPlanRow, LayoutRow, MemberRow, MembersRow,
-    MembershipRow, NodeRow, OutboxRow, PeerProofRow, PositionRow, SettingRow, SiteRow, VoteRow,
-    WatermarkRow,
+    BackupRow, FeedCursor, FeedPosition, MembersRow, MembershipRow, NodeRow, OutboxRow,
+    PositionRow, SettingRow, VoteRow, WatermarkRow,
 };
 use acquaint_storage::{
     GroupId, Key, KeyRange, LogBatch, LogMeta, Slot, SlotMap, StateMeta, codec,
 };
 use data_encoding::HEXLOWER;
 
+use super::nodes::NodeRows;
 use super::{Offline, anchors_groups, overlapping};
 use crate::Error;
 
-/// A new cluster, and the node of this store.
-pub(super) struct NewCluster {
-    pub(super) id: [u8; 16],
-    pub(super) generation: u32,
-    pub(super) slot_map: SlotMap,
-    pub(super) node: u64,
-    /// The peer addresses of all nodes.
-    pub(super) addresses: BTreeMap<u64, String>,
-    pub(super) layout: Option<LayoutRow>,
+/// A cluster with empty logs, and the node of one store.
+#[derive(Clone, Debug)]
+pub struct NewCluster {
+    /// The id of the cluster.
+    pub id: [u8; 16],
+    /// The generation of its data.
+    pub generation: u32,
+    /// Its groups.
+    pub slot_map: SlotMap,
+    /// The id of this node.
+    pub node: u64,
+    /// The voters and learners of each group. The registry is on all nodes.
+    pub members: BTreeMap<GroupId, MembersRow>,
 }
 
 /// The last indexes before a new cluster, and the evidence that it has to deliver.
 #[derive(Default)]
-pub(super) struct Handover {
+pub struct Handover {
     /// An index that all nodes know, and above which all logs begin.
     common: u64,
     /// The same for single anchors groups. Only their hosts know it.
@@ -46,31 +48,36 @@ pub(super) struct Handover {
 }
 
 impl NewCluster {
-    /// A cluster of one node, which announces its address in the registry when it starts.
-    pub(super) fn single(slot_map: SlotMap, generation: u32) -> Self {
-        let (node, addresses) = (FIRST_NODE, BTreeMap::from([(FIRST_NODE, String::new())]));
-        Self { id: rand::random(), generation, slot_map, node, addresses, layout: None }
+    /// A new cluster of one node, which announces its address in the registry when it starts.
+    pub fn single(slot_map: SlotMap, generation: u32) -> Self {
+        let alone = MembersRow {
+            voters: vec![BTreeSet::from([FIRST_NODE])],
+            addresses: BTreeMap::from([(FIRST_NODE, String::new())]),
+        };
+        let members = slot_map.groups().into_iter().map(|group| (group, alone.clone())).collect();
+        Self { id: rand::random(), generation, slot_map, node: FIRST_NODE, members }
     }
 
     /// The groups of this node.
-    pub(super) fn held(&self) -> Vec<GroupId> {
+    pub fn held(&self) -> Vec<GroupId> {
         let groups = self.slot_map.groups().into_iter();
-        groups.filter(|group| self.members(*group).addresses.contains_key(&self.node)).collect()
+        groups.filter(|group| self.members[group].addresses.contains_key(&self.node)).collect()
     }
 
-    fn members(&self, group: GroupId) -> MembersRow {
-        let hosts = self.layout.as_ref().and_then(|layout| layout.groups.get(&group));
-        let voters =
-            hosts.map_or_else(|| BTreeSet::from([self.node]), |hosts| hosts.voters.clone());
-        let mut addresses = self.addresses.clone();
-        addresses.retain(|node, _| voters.contains(node) || !matches!(group, GroupId::Anchors(_)));
-        MembersRow { voters: vec![voters], addresses }
+    /// The peer addresses of all nodes.
+    pub fn addresses(&self) -> &BTreeMap<u64, String> {
+        &self.members[&GroupId::Registry].addresses
+    }
+
+    /// The id as users see it.
+    pub fn name(&self) -> String {
+        HEXLOWER.encode(&self.id)
     }
 }
 
 impl Handover {
     /// That of groups which end at these indexes, and whose evidence is delivered.
-    pub(super) fn after(indexes: &FeedCursor) -> Self {
+    pub fn after(indexes: &FeedCursor) -> Self {
         let common = indexes.groups().map(|(_, index)| index).max().unwrap_or(0);
         Self { common, ..Self::default() }
     }
@@ -103,18 +110,21 @@ impl Offline {
         Ok(batch.commit()?)
     }
 
-    /// Closes the store, and returns the id of its cluster.
-    pub(super) fn form_cluster(
-        mut self,
-        cluster: NewCluster,
-        handover: &Handover,
-    ) -> Result<String, Error> {
+    /// Gives the rows of a cluster that has ended to another one with these nodes.
+    pub fn take_over(&mut self, nodes: NodeRows) -> Result<(), Error> {
         self.repeat_erasures()?;
         self.inherit_backup()?;
-        self.replace_nodes(&cluster)?;
-        let (store, slot_map) = (&self.store, cluster.slot_map);
+        self.take_nodes()?;
+        self.put_nodes(nodes)
+    }
+
+    /// Gives the store its node and its logs, and makes it durable.
+    pub fn form_cluster(self, cluster: &NewCluster, handover: &Handover) -> Result<(), Error> {
+        let store = &self.store;
+        let slot_map = cluster.slot_map;
         // The id of a later node is an index.
-        let index = handover.common.max(cluster.addresses.len() as u64) + 1;
+        let last_node = cluster.addresses().keys().next_back().copied().unwrap_or(FIRST_NODE);
+        let index = handover.common.max(last_node) + 1;
         store.delete_rows(&KeyRange::local())?;
         for identity in slot_map.identities() {
             store.delete_rows(&KeyRange::watermarks(identity))?;
@@ -134,43 +144,15 @@ impl Offline {
                 }
                 rows.commit()?;
             }
-            self.begin_log(group, index, cluster.members(group))?;
+            self.begin_log(group, index, cluster.members[&group].clone())?;
         }
-        let NewCluster { id, generation, node, addresses: mut peers, .. } = cluster;
+        let NewCluster { id, generation, node, .. } = *cluster;
+        let mut peers = cluster.addresses().clone();
         peers.remove(&node);
         // A first node would form the groups that it does not hold.
         let is_first = peers.is_empty();
         store.set_node(&NodeRow { cluster: id, node, slot_map, peers, is_first, generation })?;
-        store.flush()?;
-        Ok(HEXLOWER.encode(&id))
-    }
-
-    fn replace_nodes(&self, cluster: &NewCluster) -> Result<(), Error> {
-        let setting = |name: &str| Key::Setting { name: name.to_owned() };
-        let mut rows = self.store.batch(GroupId::Registry);
-        for (old, _) in members::members(&self.store.view())? {
-            rows.delete(&Key::Node { node: old.0 });
-            rows.delete(&setting(&PeerProofRow::setting(old.0)));
-            rows.delete(&setting(&SiteRow::setting(old.0)));
-        }
-        rows.delete(&setting(LayoutRow::SETTING));
-        rows.delete(&setting(LayoutPlanRow::SETTING));
-        if let Some(layout) = &cluster.layout {
-            rows.put(&setting(LayoutRow::SETTING), &SettingRow::Layout(layout.clone()));
-            rows.put(&setting(members::COMMANDS), &SettingRow::Commands(COMMANDS));
-            for (&node, address) in &cluster.addresses {
-                // It counts as started, because it has data and owes its scrubs.
-                let member = MemberRow {
-                    peer_address: address.clone(),
-                    http_address: String::new(),
-                    program: PROGRAM.to_owned(),
-                    commands: COMMANDS,
-                    draining: false,
-                };
-                rows.put(&Key::Node { node }, &member);
-            }
-        }
-        Ok(rows.commit()?)
+        Ok(store.flush()?)
     }
 
     /// Leaves a group as a snapshot at this index would.

@@ -18,11 +18,12 @@ use acquaint_storage::row::{
 use acquaint_storage::{GroupId, Key, KeyRange, LogMeta, Read, StateMeta, Store, codec};
 
 use super::new_cluster::{Handover, NewCluster};
-use super::staging::{DB, Staging, relocate};
+use super::nodes::NodeRows;
+use super::staging::{DB, RESTORING, Staging, relocate};
 use super::{Offline, all_rows, anchors_groups, open_store};
-use crate::archive::ledger::{Decisions, Dispensable};
+use crate::archive::ledger::Decisions;
 use crate::archive::objects::PAGE_BYTES;
-use crate::{Archive, Error, Reapplied, Target};
+use crate::{Error, Reapplied, Target};
 
 /// The folder of a data directory with its content from before a recovery.
 pub const BEFORE_RECOVERY: &str = "before-recovery";
@@ -110,13 +111,8 @@ impl Survivor {
     /// Reads the ledgers of all generations for the recovery. Returns the reasons why parts of them
     /// were not read.
     pub async fn read_ledgers(&mut self, target: Target) -> Result<Vec<String>, Error> {
-        let archive = Archive::of_node(target, &self.node);
-        let mut decisions = archive.decisions(Dispensable::All).await?;
-        if !archive.has_data().await? {
-            let Archive { target, cluster, .. } = &archive;
-            decisions.unread.push(format!("{} has no backup of cluster {cluster}", target.url));
-        }
-        self.generation = archive.next_generation().await?;
+        let (decisions, generation) = Decisions::of_survivor(target, &self.node).await?;
+        self.generation = generation;
         Ok(self.decisions.insert(decisions).unread.clone())
     }
 
@@ -130,7 +126,7 @@ impl Survivor {
                 before.display()
             )));
         }
-        let staging = Staging::begin(&data_dir)?;
+        let staging = Staging::begin(&data_dir, RESTORING)?;
         self.store.copy_to(&staging.path())?;
         let applied = self.groups.iter().map(|one| (one.group, one.applied)).collect();
         let mut offline = Offline::new(open_store(&staging.path())?, self.node.slot_map, applied)?;
@@ -152,21 +148,22 @@ impl Survivor {
         let reapplied = offline.reapply(self.decisions.take().unwrap_or_default())?;
         let cluster = NewCluster::single(self.node.slot_map, self.generation);
         let handover = Handover::after(&offline.applied);
-        let cluster = offline.form_cluster(cluster, &handover)?;
+        offline.take_over(NodeRows::default())?;
+        offline.form_cluster(&cluster, &handover)?;
         drop(self);
         fs::create_dir_all(&before).map_err(Error::io("create", &before))?;
         for name in ["search", "snapshots", "synced", "outdated", DB] {
             relocate(name, &data_dir, &before)?;
         }
         staging.finish()?;
-        Ok((cluster, reapplied))
+        Ok((cluster.name(), reapplied))
     }
 }
 
 impl Offline {
     /// Fails if a group has rows of a workspace that the registry lacks. The next new workspace
     /// would get its number, and with it these rows.
-    fn check_workspaces(&self) -> Result<(), Error> {
+    pub fn check_workspaces(&self) -> Result<(), Error> {
         let known = Vec::from_iter(self.workspaces()?.into_keys());
         let next = WorkspaceId(known.last().map_or(1, |last| last.0 + 1));
         let mut is_ahead = false;

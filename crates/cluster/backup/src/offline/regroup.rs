@@ -7,9 +7,9 @@
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{SLOT_MAP, proposals};
-use acquaint_storage::command::{AnchorsCommand, ChangeHold, Command, HoldChange};
-use acquaint_storage::row::{ReadingRow, RefoldsRow, SettingRow, StoredBytesRow};
+use acquaint_replica::SLOT_MAP;
+use acquaint_storage::command::{AnchorsCommand, ChangeHold, HoldChange};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, SettingRow, StoredBytesRow, Sweep};
 use acquaint_storage::{GroupId, Key, KeyRange, Read, Slot, SlotMap};
 
 use super::new_cluster::NewCluster;
@@ -20,16 +20,13 @@ impl Offline {
     /// Runs all refolds to their end, since their progress belongs to one division of the slots.
     pub fn finish_refolds(&mut self) -> Result<(), Error> {
         let command = AnchorsCommand::Refold(None);
-        let is_allowed = proposals::allowed(&self.store)? >= command.since();
         for group in self.current.clone() {
             for (workspace, anchor, _) in self.refolds(group)?.unwrap_or_default().holds() {
                 let release = ChangeHold { workspace, anchor, change: HoldChange::ReleaseVacated };
                 self.apply(group, &AnchorsCommand::Hold(release))?;
             }
-            let mut is_due = is_allowed || self.refolds(group)?.is_some();
-            while is_due {
+            while self.refolds(group)?.is_some_and(|row| !row.sweeps.is_empty()) {
                 self.apply(group, &command)?;
-                is_due = self.refolds(group)?.is_some_and(|row| !row.sweeps.is_empty());
             }
         }
         Ok(())
@@ -40,11 +37,9 @@ impl Offline {
         let (map, mut inherited) = (cluster.slot_map, Vec::new());
         for group in cluster.held().into_iter().filter(|one| matches!(one, GroupId::Anchors(_))) {
             let old = overlapping(map, group, self.slot_map);
-            inherited.push((
-                group,
-                self.common_readings(&old)?,
-                self.sum_refolds(&old, map, group)?,
-            ));
+            let mut refolds = self.sum_refolds(&old, map, group)?;
+            let readings = self.common_readings(&old, &mut refolds)?;
+            inherited.push((group, readings, refolds));
         }
         for group in &self.current {
             self.store.delete_rows(&KeyRange::own_rows(*group))?;
@@ -56,9 +51,7 @@ impl Offline {
             for (workspace, reading) in readings {
                 batch.put(&Key::Aliases { group, workspace }, &reading);
             }
-            if let Some(row) = refolds {
-                batch.put(&Key::Refolds { group }, &row);
-            }
+            batch.put(&Key::Refolds { group }, &refolds);
         }
         let view = self.store.view();
         for workspace in self.workspaces()?.into_keys() {
@@ -77,17 +70,28 @@ impl Offline {
         Ok(batch.commit()?)
     }
 
-    /// The rules by which all these groups have read a workspace. The node indexes any
-    /// other workspace again.
-    fn common_readings(&self, groups: &[GroupId]) -> Result<Vec<(WorkspaceId, ReadingRow)>, Error> {
+    /// The rules by which all these groups have read a workspace. If only some had new rules yet, a
+    /// sweep reads the workspace again.
+    fn common_readings(
+        &self,
+        groups: &[GroupId],
+        refolds: &mut RefoldsRow,
+    ) -> Result<Vec<(WorkspaceId, ReadingRow)>, Error> {
         let mut common = Vec::new();
         for workspace in self.workspaces()?.into_keys() {
             let keys = groups.iter().map(|&group| Key::Aliases { group, workspace });
             let mut rows = self.store.view().multi_get::<ReadingRow>(&keys.collect::<Vec<_>>())?;
             rows.dedup();
-            if let [Some(reading)] = &rows[..] {
-                common.push((workspace, reading.clone()));
+            if rows.len() > 1 {
+                refolds.sweeps.push_back(Sweep {
+                    workspace,
+                    selection: Selection::Stories,
+                    slot: 0,
+                    after: None,
+                    anchor: None,
+                });
             }
+            common.extend(rows.into_iter().flatten().next().map(|reading| (workspace, reading)));
         }
         Ok(common)
     }
@@ -98,10 +102,10 @@ impl Offline {
         old: &[GroupId],
         map: SlotMap,
         new: GroupId,
-    ) -> Result<Option<RefoldsRow>, Error> {
+    ) -> Result<RefoldsRow, Error> {
         let mut sum = RefoldsRow::default();
         for &group in old {
-            let Some(mut row) = self.refolds(group)? else { return Ok(None) };
+            let Some(mut row) = self.refolds(group)? else { continue };
             // Only the sums of the counts are shown, so the first successor keeps them.
             let is_first = overlapping(self.slot_map, group, map).first() == Some(&new);
             for (workspace, sources) in &mut row.revoked {
@@ -117,7 +121,7 @@ impl Offline {
             }
             sum = row;
         }
-        Ok(Some(sum))
+        Ok(sum)
     }
 
     fn refolds(&self, group: GroupId) -> Result<Option<RefoldsRow>, Error> {

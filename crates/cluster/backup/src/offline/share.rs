@@ -13,11 +13,12 @@ use acquaint_placement::{self as placement, Kind, Replicas};
 use acquaint_replica::members::FIRST_NODE;
 use acquaint_replica::version::PROGRAM;
 use acquaint_storage::command::NODES_MAX;
-use acquaint_storage::row::{Hosts, LayoutRow};
+use acquaint_storage::row::{Hosts, LayoutRow, MembersRow};
 use acquaint_storage::{GroupId, SlotMap};
 use ring::digest::{SHA256, digest};
 
 use super::new_cluster::NewCluster;
+use super::nodes::NodeRows;
 use crate::Error;
 
 /// The capacity of nodes without one. Only proportions matter.
@@ -47,6 +48,16 @@ pub struct NewNode {
     pub capacity_bytes: Option<u64>,
 }
 
+/// A new cluster with a layout.
+pub struct PlacedCluster {
+    /// The cluster, as the node of the share sees it.
+    pub cluster: NewCluster,
+    /// Its nodes and its layout, for the registry.
+    pub nodes: NodeRows,
+    /// The weaknesses of the layout.
+    pub warnings: Vec<String>,
+}
+
 /// The result of the restore of a share.
 #[derive(Clone, Debug)]
 pub struct RestoredShare {
@@ -54,8 +65,18 @@ pub struct RestoredShare {
     pub node: u64,
     /// Its groups.
     pub groups: Vec<GroupId>,
-    /// The weaknesses of the layout.
-    pub warnings: Vec<String>,
+    /// Its peer address.
+    pub address: String,
+    /// Its folder in the directory of the restore, if that has several shares.
+    pub folder: Option<String>,
+}
+
+impl RestoredShare {
+    /// The share of the node of this cluster.
+    pub fn of(cluster: &NewCluster) -> Self {
+        let address = cluster.addresses()[&cluster.node].clone();
+        Self { node: cluster.node, groups: cluster.held(), address, folder: None }
+    }
 }
 
 fn refused(reason: impl std::fmt::Display) -> Error {
@@ -64,12 +85,12 @@ fn refused(reason: impl std::fmt::Display) -> Error {
 
 impl Share {
     /// Plans the cluster. `content` identifies the restored data.
-    pub(super) fn plan(
+    pub fn plan(
         &self,
         slot_map: SlotMap,
         generation: u32,
         content: &[u8],
-    ) -> Result<(NewCluster, RestoredShare), Error> {
+    ) -> Result<PlacedCluster, Error> {
         let (mut addresses, mut nodes) = (BTreeMap::new(), Vec::new());
         for (id, NewNode { address, zone, capacity_bytes }) in (FIRST_NODE..).zip(self.sorted()?) {
             let capacity_bytes = capacity_bytes.unwrap_or(EQUAL_CAPACITY_BYTES);
@@ -92,11 +113,13 @@ impl Share {
         let inputs = format!("{:?}", (PROGRAM, generation, &self.name, &addresses, &layout));
         let hash = digest(&SHA256, &[inputs.as_bytes(), content].concat());
         let id = *hash.as_ref().first_chunk().expect("a hash has 32 bytes");
-        let cluster =
-            NewCluster { id, generation, slot_map, node, addresses, layout: Some(layout) };
-        let warnings = warnings.iter().map(ToString::to_string).collect();
-        let restored = RestoredShare { node, groups: cluster.held(), warnings };
-        Ok((cluster, restored))
+        let members = layout.groups.iter();
+        let members = members.map(|(&group, hosts)| (group, members_of(group, hosts, &addresses)));
+        Ok(PlacedCluster {
+            cluster: NewCluster { id, generation, slot_map, node, members: members.collect() },
+            nodes: NodeRows::of_layout(&addresses, layout),
+            warnings: warnings.iter().map(ToString::to_string).collect(),
+        })
     }
 
     /// The nodes in the order of their ids.
@@ -115,6 +138,14 @@ impl Share {
         }
         Ok(nodes)
     }
+}
+
+/// The nodes that do not vote in the registry or in an identity group are its learners.
+fn members_of(group: GroupId, hosts: &Hosts, addresses: &BTreeMap<u64, String>) -> MembersRow {
+    let is_on_all_nodes = !matches!(group, GroupId::Anchors(_));
+    let mut addresses = addresses.clone();
+    addresses.retain(|node, _| is_on_all_nodes || hosts.voters.contains(node));
+    MembersRow { voters: vec![hosts.voters.clone()], addresses }
 }
 
 /// Slots are hashes, so the anchors groups count as equal in size.

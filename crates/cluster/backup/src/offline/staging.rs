@@ -14,11 +14,12 @@ use crate::Error;
 pub const RESTORING: &str = "restoring";
 
 /// The folder of the database in a data directory.
-pub(super) const DB: &str = "db";
+pub const DB: &str = "db";
 
-/// The folder, with a lock against a second restore.
-pub(super) struct Staging {
+/// The folder, with a lock of its data directory against other commands.
+pub struct Staging {
     data_dir: PathBuf,
+    folder: &'static str,
     /// The directories that did not exist before, innermost first.
     created: Vec<PathBuf>,
     _lock: File,
@@ -54,7 +55,7 @@ pub(super) fn check_empty(data_dir: &Path) -> Result<(), Error> {
 }
 
 /// Moves a file or a folder to another directory durably, if it exists.
-pub(super) fn relocate(name: &str, from: &Path, to: &Path) -> Result<(), Error> {
+pub fn relocate(name: &str, from: &Path, to: &Path) -> Result<(), Error> {
     let path = from.join(name);
     let rename = || {
         if path.try_exists()? {
@@ -66,33 +67,37 @@ pub(super) fn relocate(name: &str, from: &Path, to: &Path) -> Result<(), Error> 
 }
 
 impl Staging {
-    pub(super) fn begin(data_dir: &Path) -> Result<Self, Error> {
+    /// Locks a data directory, and creates or empties the folder with this name in it.
+    pub fn begin(data_dir: &Path, folder: &'static str) -> Result<Self, Error> {
+        let path = data_dir.join(folder);
         let created =
-            data_dir.ancestors().take_while(|dir| !dir.exists()).map(Path::to_owned).collect();
+            path.ancestors().skip(1).take_while(|dir| !dir.exists()).map(Path::to_owned).collect();
         fs::create_dir_all(data_dir).map_err(Error::io("create", data_dir))?;
         let lock = File::open(data_dir).map_err(Error::io("open", data_dir))?;
         lock.try_lock().map_err(|error| {
             let dir = data_dir.display();
-            Error::Refused(format!("cannot lock {dir} against another restore: {error}"))
+            Error::Refused(format!(
+                "cannot lock {dir} against another restore or conversion: {error}"
+            ))
         })?;
         // The directory can be an empty one of the operator. On a file system without modes, the
         // restore goes on, and the start warns.
         let _ = acquaint_storage::private::restrict(&lock);
-        let staging = Self { data_dir: data_dir.to_owned(), created, _lock: lock };
-        let path = staging.path();
+        let staging = Self { data_dir: data_dir.to_owned(), folder, created, _lock: lock };
         if path.exists() {
             fs::remove_dir_all(&path).map_err(Error::io("remove", &path))?;
         }
-        fs::create_dir(&path).map_err(Error::io("create", &path))?;
+        fs::create_dir_all(&path).map_err(Error::io("create", &path))?;
         Ok(staging)
     }
 
-    pub(super) fn path(&self) -> PathBuf {
-        self.data_dir.join(RESTORING)
+    /// The folder. It is the data directory of the new store.
+    pub fn path(&self) -> PathBuf {
+        self.data_dir.join(self.folder)
     }
 
     /// Moves the store, which must be closed, into the data directory.
-    pub(super) fn finish(self) -> Result<(), Error> {
+    pub fn finish(&self) -> Result<(), Error> {
         relocate(DB, &self.path(), &self.data_dir)
     }
 }

@@ -4,7 +4,7 @@
 
 use std::process::Command;
 
-use acquaint_storage::{GroupId, KeyRange, LogBatch, SlotMap, SnapshotFiles};
+use acquaint_storage::{GroupId, KeyRange, LogBatch, SlotMap, Store};
 use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, import};
 use serde_json::{Value, json};
 
@@ -35,7 +35,7 @@ async fn state(server: &Server) -> Vec<u8> {
 }
 
 /// Recovers a copy of a stopped node, in which one group has an earlier state.
-async fn recover(of: &Server, earlier: &SnapshotFiles, options: &ServerOptions) -> Server {
+async fn recover(of: &Server, group: GroupId, earlier: &Store, options: &ServerOptions) -> Server {
     let mut copy = Server::prepare(options);
     assert!(
         Command::new("cp")
@@ -46,8 +46,8 @@ async fn recover(of: &Server, earlier: &SnapshotFiles, options: &ServerOptions) 
             .success()
     );
     let (store, mut log) = (open_store(&copy.data_dir()).unwrap(), LogBatch::new());
-    store.install(earlier).unwrap();
-    log.truncate_from(earlier.manifest().group, 0);
+    store.copy_group(earlier, group, &SlotMap::new(1)).unwrap();
+    log.truncate_from(group, 0);
     store.write_log(log).unwrap();
     store.delete_rows(&KeyRange::outbox(ANCHORS)).unwrap();
     drop(store);
@@ -65,14 +65,10 @@ async fn groups_that_end_at_different_moments_are_aligned() {
     let mut server = Server::start(&options).await;
     send(&server, 1).await;
     server.stop().await;
-    let [anchors, identity] = [ANCHORS, GroupId::Identity(0)].map(|group| {
-        let (store, dir) = (open_store(&server.data_dir()).unwrap(), group.to_string());
-        store
-            .checkpoint()
-            .unwrap()
-            .export(group, &SlotMap::new(1), &server.dir().join(dir))
-            .unwrap()
-    });
+    let directory = server.dir().join("earlier");
+    std::fs::create_dir(&directory).unwrap();
+    open_store(&server.data_dir()).unwrap().copy_to(&directory).unwrap();
+    let earlier = open_store(&directory).unwrap();
     server.restart().await;
     for mut fact in [
         json!({"kind": "revoke_message", "message": "m-1-0", "key": "user_id:u-0"}),
@@ -87,7 +83,7 @@ async fn groups_that_end_at_different_moments_are_aligned() {
     let both_days = state(&server).await;
     server.stop().await;
 
-    let recovered = recover(&server, &anchors, &options).await;
+    let recovered = recover(&server, ANCHORS, &earlier, &options).await;
     assert_same_bytes(&first_day, &state(&recovered).await, "identity was ahead");
     send(&recovered, 2).await;
     assert_same_bytes(&both_days, &state(&recovered).await, "the lost messages came again");
@@ -95,7 +91,7 @@ async fn groups_that_end_at_different_moments_are_aligned() {
     let without_facts = Server::start(&options).await;
     send(&without_facts, 1).await;
     send(&without_facts, 2).await;
-    let recovered = recover(&server, &identity, &options).await;
+    let recovered = recover(&server, GroupId::Identity(0), &earlier, &options).await;
     assert_same_bytes(
         &state(&without_facts).await,
         &state(&recovered).await,

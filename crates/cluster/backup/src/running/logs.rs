@@ -2,7 +2,7 @@
 //!
 //! - A node returns only entries that it has applied, since later ones may never be committed.
 //! - After a move, the old host has the entries before the snapshot, and the new one the rest.
-//! - Without a layout no other node is asked, because an older program would not understand it.
+//! - Without a layout no other node is asked, because this one holds every group.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;

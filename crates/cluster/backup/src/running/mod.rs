@@ -36,7 +36,7 @@ use self::state::State;
 use crate::archive::objects::{Base, Point};
 use crate::error::unless_lost;
 use crate::offline::staging;
-use crate::{Archive, BackupKey, Error, Target};
+use crate::{Archive, Error, Target};
 
 /// The time of a stopping node for its last point.
 const LAST_POINT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -71,15 +71,7 @@ struct End {
 /// Refuses the start of a node with an unfinished restore, or with unusable settings of its backup.
 pub fn check_start(config: &Config) -> Result<(), Error> {
     staging::check_finished(&config.data_dir)?;
-    target(&config.backup).map(drop)
-}
-
-fn target(config: &BackupConfig) -> Result<Option<Target>, Error> {
-    if !config.is_enabled() {
-        return Ok(None);
-    }
-    let url = config.url.parse().map_err(Error::Refused)?;
-    Target::new(url, BackupKey::read(config.key_file.as_ref())?).map(Some)
+    Target::configured(&config.backup).map(drop)
 }
 
 impl Backup {
@@ -92,7 +84,8 @@ impl Backup {
             move || own.upgrade().is_some_and(|local| state::problem(&shared, &local).is_some());
         let backup = Self {
             local: Arc::clone(local),
-            archive: target(&config)?.map(|target| Archive::of_node(target, local.row())),
+            archive: Target::configured(&config)?
+                .map(|target| Archive::of_node(target, local.row())),
             config,
             metrics: Metrics::new(local.counters().registry(), has_problem)?,
             state,

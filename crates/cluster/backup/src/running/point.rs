@@ -14,7 +14,7 @@ use bytes::Bytes;
 
 use super::{Backup, End, logs};
 use crate::Error;
-use crate::archive::objects::{Claim, Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
+use crate::archive::objects::{Claim, Decision, Entries, Head, Ledger, PAGE_BYTES, Point};
 use crate::error::unless_lost;
 
 /// The attempts to add a point while other nodes add theirs.
@@ -64,7 +64,7 @@ impl Backup {
             Ok::<_, Error>((backup.ledger()?, proposals::allowed(backup.local.store())?))
         });
         let (mut ledger, commands) = read.await??;
-        ledger.0.extend((last > 0).then_some(Mark::Erasures { last }));
+        ledger.0.extend((last > 0).then_some(Decision::Erasures { last }));
         let number = end.number + 1;
         let mut point = Point {
             number,
@@ -164,7 +164,7 @@ impl Backup {
                 found => known.extend(found?.into_iter().flat_map(|ledger| ledger.0)),
             }
         }
-        if !ledger.0.iter().all(|mark| known.contains(mark)) {
+        if !ledger.0.iter().all(|decision| known.contains(decision)) {
             archive.target.put(&archive.ledger_name(fingerprint), ledger).await?;
         }
         self.state.lock().paused_keys = Some(fingerprint);
@@ -173,14 +173,14 @@ impl Backup {
 
     fn ledger(&self) -> Result<Ledger, Error> {
         let view = self.local.store().view();
-        let mut marks = Vec::new();
+        let mut decisions = Vec::new();
         for (key, row) in view.scan(&KeyRange::access_keys(), Order::Ascending, usize::MAX)? {
             let AccessKeyRow { revoked_ms, expires_ms, .. } = row;
             if let (Key::AccessKey { digest }, Some(_)) = (key, revoked_ms.or(expires_ms)) {
-                marks.push(Mark::KeyEnded { digest, revoked_ms, expires_ms });
+                decisions.push(Decision::KeyEnded { digest, revoked_ms, expires_ms });
             }
         }
-        Ok(Ledger(marks))
+        Ok(Ledger(decisions))
     }
 
     /// Uploads the entries between two points, which makes them one chain, unless some are purged.

@@ -46,11 +46,8 @@ impl Backup {
         self.save(BackupRow { has_base: false, restarted: Some(now()), ..known }).await
     }
 
-    /// Does nothing while a node has an older program.
     async fn save(&self, row: BackupRow) -> Result<(), Error> {
-        if proposals::allowed(self.local.store())? >= BackupRow::COMMANDS {
-            proposals::accepted(self.local.register(RegistryCommand::SetBackup(Some(row))).await?)?;
-        }
-        Ok(())
+        let outcome = self.local.register(RegistryCommand::SetBackup(Some(row))).await?;
+        Ok(proposals::accepted(outcome)?)
     }
 }

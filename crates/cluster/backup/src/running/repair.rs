@@ -143,10 +143,13 @@ impl Backup {
         known.erasures.retain(|number, (seen, _)| listed.get(number) == Some(seen));
         let mut unknown = listed.clone();
         unknown.retain(|number, _| !known.erasures.contains_key(number));
-        let names = Vec::from_iter(unknown.keys().map(|number| archive.erasures_name(*number)));
-        let mut pages = archive.read(names.into_iter()).zip(futures::stream::iter(unknown));
+        let numbers = Vec::from_iter(unknown.keys().copied());
+        let mut pages =
+            archive.read_erasures(numbers.into_iter()).zip(futures::stream::iter(unknown));
         while let Some((page, (number, seen))) = pages.next().await {
-            if let Some(Erasures(rows)) = unless_lost(page)? {
+            if let Some(rows) = unless_lost(page)? {
+                // An object of an unknown format is intact, and stays. Its erasures count as lacking.
+                let rows = rows.unwrap_or_default();
                 let ids = rows.iter().map(|row| (row.workspace, NameHash::of(&row.id)));
                 known.erasures.insert(number, (seen, ids.collect()));
             }

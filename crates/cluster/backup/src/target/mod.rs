@@ -9,9 +9,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::{fs, io};
 
-use acquaint_config::BackupUrl;
+use acquaint_config::{BackupConfig, BackupUrl};
 use acquaint_priority::Priority;
 use acquaint_storage::codec::{self, Stored, VALUE_BYTES_MAX};
+use acquaint_storage::row::ErasureRow;
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, future};
 use object_store::local::LocalFileSystem;
@@ -21,6 +22,7 @@ use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutResult};
 use tokio::task::spawn_blocking;
 
 use self::backoff::Backoff;
+use crate::archive::objects::Erasures;
 use crate::{BackupKey, Error};
 
 /// The attempts to create an object while the target reports a conflict and has no such object.
@@ -34,7 +36,12 @@ pub struct Target {
     pub(crate) key: BackupKey,
     backoff: Backoff,
     has_versions: Arc<AtomicBool>,
+    foreign_erasures: ForeignErasures,
 }
+
+/// A function that decodes an object with erasures of another format. `None` if it does not know
+/// that format either.
+pub type ForeignErasures = fn(&[u8]) -> Result<Option<Vec<ErasureRow>>, acquaint_storage::Error>;
 
 /// The entry of an object in a listing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +71,23 @@ impl Target {
                 Arc::new(PrefixStore::new(s3::bucket(bucket)?, prefix))
             }
         };
-        Ok(Self { store, url, key, backoff: Backoff::none(), has_versions: Arc::default() })
+        Ok(Self {
+            store,
+            url,
+            key,
+            backoff: Backoff::none(),
+            has_versions: Arc::default(),
+            foreign_erasures: |_| Ok(None),
+        })
+    }
+
+    /// The target of a configuration, if it has one.
+    pub fn configured(config: &BackupConfig) -> Result<Option<Self>, Error> {
+        if !config.is_enabled() {
+            return Ok(None);
+        }
+        let url = config.url.parse().map_err(Error::Refused)?;
+        Self::new(url, BackupKey::read(config.key_file.as_ref())?).map(Some)
     }
 
     /// The directory of a target that is one.
@@ -79,6 +102,24 @@ impl Target {
     #[must_use]
     pub fn with_backoff(self, backoff: Backoff) -> Self {
         Self { backoff, ..self }
+    }
+
+    /// The same target, whose ledgers can have erasures in the formats of this function.
+    #[must_use]
+    pub fn with_foreign_erasures(self, foreign_erasures: ForeignErasures) -> Self {
+        Self { foreign_erasures, ..self }
+    }
+
+    /// A function that decodes an object with erasures. `None` if its format is unknown.
+    pub(crate) fn erasures_decoder(
+        &self,
+    ) -> impl Fn(&[u8]) -> Result<Option<Vec<ErasureRow>>, acquaint_storage::Error> + Copy + use<>
+    {
+        let foreign = self.foreign_erasures;
+        move |object: &[u8]| match object.first() {
+            Some(&version) if version != Erasures::VERSION => foreign(object),
+            _ => Ok(Some(codec::decode::<Erasures>(object)?.0)),
+        }
     }
 
     /// Whether the last write has shown that the bucket keeps replaced and deleted objects.
@@ -144,8 +185,17 @@ impl Target {
 
     /// Reads an object.
     pub(crate) async fn get<T: Stored + Send + 'static>(&self, name: String) -> Result<T, Error> {
+        self.get_with(name, codec::decode::<T>).await
+    }
+
+    /// The same with a function that decodes it.
+    pub(crate) async fn get_with<T: Send + 'static>(
+        &self,
+        name: String,
+        decode: impl FnOnce(&[u8]) -> Result<T, acquaint_storage::Error> + Send + 'static,
+    ) -> Result<T, Error> {
         let (key, sealed) = (self.key.clone(), self.backoff.repeat(|| self.read(&name)).await?);
-        spawn_blocking(move || Ok(codec::decode(&key.open(&name, &sealed)?)?)).await?
+        spawn_blocking(move || Ok(decode(&key.open(&name, &sealed)?)?)).await?
     }
 
     async fn read(&self, name: &str) -> Result<Bytes, Error> {

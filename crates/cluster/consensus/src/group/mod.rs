@@ -22,7 +22,6 @@ mod state_check;
 pub(crate) mod status;
 mod visibility;
 
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -306,14 +305,6 @@ impl<R: Runtime> Group<R> {
             followers: followers(&metrics, self.confirmations(), self.state()),
             digest: self.inner.state.digests.last(),
         }
-    }
-
-    /// Exports the state of the group to files in `directory`, which must not exist, without
-    /// pausing the group. [`Store::install`](acquaint_storage::Store) reads them.
-    pub async fn export(&self, directory: &Path) -> Result<(), Error> {
-        let state = self.inner.state.clone();
-        let directory = directory.to_path_buf();
-        self.blocking(move || state.export(&directory)).await?
     }
 
     /// Runs work that may wait for the disk.

@@ -57,7 +57,7 @@ struct Peer {
     /// The rounds since its last answer.
     unanswered: u32,
     has_answered: bool,
-    /// `None` while it is silent, and for an earlier program.
+    /// `None` while it is silent, or refuses probes.
     report: Option<LinkReport>,
     /// The last rounds in which it had fewer broken links than this node.
     rounds_ahead: u32,

@@ -2,12 +2,12 @@
 //!
 //! | request | accepted sender |
 //! |---|---|
-//! | append, vote, transfer, stream, install | the candidate or leader that the vote names |
+//! | append, vote, transfer, stream | the candidate or leader that the vote names |
 //! | diverged | the leader of the group |
 //! | confirmed | the leader or a voter of the group |
 //! | propose, change, compare | a member of the group, or a node of its layout |
 //! | call | the same, on any node |
-//! | reads of indexes and digests, snapshot parts, probes, clocks | every node of the cluster |
+//! | reads of indexes and digests, probes, clocks | every node of the cluster |
 //!
 //! The transport has authenticated the sender. These checks bound the damage of a removed node, and
 //! of a node that sends requests for another one.
@@ -33,10 +33,8 @@ pub(crate) fn refusal_of<R: Runtime>(
     let is_accepted = match request {
         Request::Append { vote, .. }
         | Request::Vote { vote, .. }
-        | Request::VoteInTransfer { vote, .. }
         | Request::TransferLeader { from: vote, .. }
-        | Request::Stream { vote, .. }
-        | Request::Install { vote, .. } => {
+        | Request::Stream { vote, .. } => {
             let reason = || format!("the vote is that of node {}, not of node {from}", vote.node);
             return (vote.node != from.0).then(reason);
         }
@@ -54,12 +52,9 @@ pub(crate) fn refusal_of<R: Runtime>(
         Request::Call { topic, .. } => *topic == Topic::Clock || is_known(),
         Request::ReadIndexes { .. }
         | Request::Digest { .. }
-        | Request::Offer { .. }
-        | Request::OfferOfFormat { .. }
         | Request::Progress { .. }
         | Request::Describe { .. }
         | Request::Leave { .. }
-        | Request::Piece(_)
         | Request::Probe
         | Request::WouldLead { .. } => true,
     };

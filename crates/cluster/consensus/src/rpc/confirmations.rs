@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use crate::group::membership::Members;
 use crate::log::encoding;
 use crate::rpc::client::ask;
-use crate::rpc::protocol::{Answer, Refusal, Request};
+use crate::rpc::protocol::{Answer, Request};
 use crate::runtime::Runtime;
 use crate::type_config::{LogId, Vote};
 
@@ -123,20 +123,16 @@ impl Confirmations {
     }
 
     fn remind<R: Runtime>(&self, node: NodeId) {
-        let Confirmed { committed: Some(entry), is_lost, .. } = self.of(node) else { return };
+        let Confirmed { committed: Some(entry), .. } = self.of(node) else { return };
         let (group, transport) = (self.group, self.transport.clone());
         let followers = self.followers.clone();
         // In a task of its own, because openraft cancels a heartbeat after a short time.
         let _detached = R::spawn(async move {
-            let send = |request| ask(&*transport, node, Lane::Control, &request, REMINDER_TIMEOUT);
-            let answer = send(Request::Confirmed { group, entry: encoding::position(entry) }).await;
+            let request = Request::Confirmed { group, entry: encoding::position(entry) };
+            let answer = ask(&*transport, node, Lane::Control, &request, REMINDER_TIMEOUT).await;
             // This node has missed that the group moved away from the follower and back.
             if answer == Ok(Answer::Dropped) {
                 followers.lock().entry(node).or_default().committed = None;
-            }
-            // An earlier program cannot read the reminder. This stops it with the same advice.
-            if is_lost && matches!(answer, Ok(Answer::Refused(Refusal::Malformed { .. }))) {
-                let _ = send(Request::Diverged { group, index: entry.index }).await;
             }
         });
     }

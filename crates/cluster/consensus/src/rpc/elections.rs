@@ -75,7 +75,7 @@ impl Voter {
             group: GROUP,
             vote: VoteRow { term, node: candidate, committed: false },
             last: Some(PositionRow { term: term - 1, node: candidate, index: 100 }),
-            is_transfer: false,
+            transfer_from: None,
             is_pre_vote: false,
         };
         self.grants(candidate, request).await
@@ -127,21 +127,11 @@ async fn a_granted_vote_is_remembered_after_a_crash() {
 async fn only_a_transfer_by_the_present_leader_ends_its_lease() {
     let (group, last) = (GROUP, Some(PositionRow { term: 9, node: 3, index: 100 }));
     let leader = |term, node| VoteRow { term, node, committed: true };
-    let vote = |term| VoteRow { term, node: 2, committed: false };
-    let named = |from| Request::VoteInTransfer { group, vote: vote(10), last, from };
-    let unnamed = |term| Request::Vote {
-        group,
-        vote: vote(term),
-        last,
-        is_transfer: true,
-        is_pre_vote: false,
-    };
-    for (request, is_granted) in [
-        (named(leader(9, 3)), true),
-        (named(leader(9, 2)), false),
-        (unnamed(10), true),
-        (unnamed(11), false),
-    ] {
+    let vote = VoteRow { term: 10, node: 2, committed: false };
+    for (transfer_from, is_granted) in
+        [(Some(leader(9, 3)), true), (Some(leader(9, 2)), false), (None, false)]
+    {
+        let request = Request::Vote { group, vote, last, transfer_from, is_pre_vote: false };
         let directory = tempfile::tempdir().unwrap();
         let voter = Voter::start(directory.path()).await;
         let (vote, entries) = (leader(9, 3), Vec::new());

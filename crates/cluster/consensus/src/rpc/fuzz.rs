@@ -13,9 +13,7 @@ use bytes::Bytes;
 use crate::group::membership::Change;
 use crate::links::{Link, LinkReport};
 use crate::log::encoding;
-use crate::rpc::protocol::{
-    Answer, NotTransferred, Piece, ReadIndex, Refusal, Request, StreamStep,
-};
+use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request, StreamStep};
 
 const GROUP: GroupId = GroupId::Anchors(2);
 const VOTE: VoteRow = VoteRow { term: 300, node: 1, committed: true };
@@ -60,26 +58,20 @@ fn requests() -> Vec<Request> {
         membership: None,
         files: vec![file],
     };
-    let bytes = command.clone();
     let page = StreamPage { number: 300, is_last: true, crc32: 7, bytes: command.clone() };
     let stream = |step| Request::Stream { group, vote, serial: 3, step };
     vec![
-        stream(StreamStep::Begin { format: 2, manifest: Box::new(manifest.clone()) }),
+        stream(StreamStep::Begin { format: 4, manifest: Box::new(manifest) }),
         stream(StreamStep::Page(page)),
         Request::Append { group, vote, previous: last, entries: entries(), committed: last },
-        Request::Vote { group, vote, last, is_transfer: false, is_pre_vote: true },
-        Request::VoteInTransfer { group, vote, last, from: vote },
+        Request::Vote { group, vote, last, transfer_from: Some(vote), is_pre_vote: true },
         Request::TransferLeader { group, from: vote, to, last },
         Request::Propose { group, command, requests: vec![u128::MAX] },
         Request::Change { group, change: Change::AddLearner { node: to, address: "b:1".into() } },
         Request::Change { group, change: Change::Promote { nodes: BTreeSet::from([to]) } },
         Request::ReadIndexes { groups: vec![GroupId::Registry, group], lease: true },
         Request::Digest { group, index: 300 },
-        Request::Progress { group: manifest.group },
-        Request::OfferOfFormat { format: 2, manifest: Box::new(manifest.clone()) },
-        Request::Offer { manifest: Box::new(manifest) },
-        Request::Piece(Piece { group, manifest_digest: 9, file: 0, offset: 0, crc32: 7, bytes }),
-        Request::Install { group, vote, manifest_digest: 9 },
+        Request::Progress { group },
         Request::WouldLead { group },
         Request::Probe,
         Request::Confirmed { group, entry: PositionRow { term: 2, node: 1, index: 7 } },
@@ -101,7 +93,6 @@ fn answers() -> Vec<Answer> {
             links: [(NodeId(2), Link::OneWay)].into(),
             refuses_to_lead: true,
         }),
-        Answer::Offered { bytes: vec![0, 1_000] },
         Answer::Refused(Refusal::CommandTooLarge { bytes: 300, bytes_max: 200 }),
         Answer::Refused(Refusal::Stopped { reason }),
     ]

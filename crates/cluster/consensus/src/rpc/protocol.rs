@@ -32,12 +32,13 @@ pub(crate) enum Request {
         entries: Vec<EntryRow>,
         committed: Option<PositionRow>,
     },
-    /// Asks for a vote, or, with `is_pre_vote`, whether the vote would be granted.
+    /// Asks for a vote, or, with `is_pre_vote`, whether the vote would be granted. In a transfer,
+    /// the lease of the leader `transfer_from` does not count.
     Vote {
         group: GroupId,
         vote: VoteRow,
         last: Option<PositionRow>,
-        is_transfer: bool,
+        transfer_from: Option<VoteRow>,
         is_pre_vote: bool,
     },
     /// Asks a follower to become the leader.
@@ -54,18 +55,10 @@ pub(crate) enum Request {
     Digest { group: GroupId, index: u64 },
     /// Reports that the receiver's state at this mark differs from most replicas.
     Diverged { group: GroupId, index: u64 },
-    /// Announces a snapshot of format 1, and asks how much of it has been received before.
-    Offer { manifest: Box<Manifest> },
-    /// Sends a part of a snapshot file.
-    Piece(Piece),
-    /// Asks to install the snapshot after its last part.
-    Install { group: GroupId, vote: VoteRow, manifest_digest: u64 },
     /// Asks whether the node would accept the leadership.
     WouldLead { group: GroupId },
     /// Names a committed entry that the receiver has confirmed. It stops if it lacks the entry.
     Confirmed { group: GroupId, entry: PositionRow },
-    /// Like `Offer`, for a snapshot of any format. A node that knows only format 1 cannot decode it.
-    OfferOfFormat { format: u32, manifest: Box<Manifest> },
     /// Asks for the index of the last applied entry.
     Progress { group: GroupId },
     /// Asks a leader for the description of its group.
@@ -78,33 +71,17 @@ pub(crate) enum Request {
     Stream { group: GroupId, vote: VoteRow, serial: u64, step: StreamStep },
     /// Asks for the state of the receiver's links.
     Probe,
-    /// Asks for a vote on behalf of the leader `from`, whose lease then does not count. A node of
-    /// 0.2.0 cannot decode it, and gets `Vote` with `is_transfer` instead.
-    VoteInTransfer { group: GroupId, vote: VoteRow, last: Option<PositionRow>, from: VoteRow },
 }
 
 /// A step of a streamed snapshot. Each one may be repeated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StreamStep {
-    /// Announces the state. The manifest has no files.
+    /// Announces the state, and the format of its store. The manifest has no files.
     Begin { format: u32, manifest: Box<Manifest> },
     /// Sends the next page.
     Page(StreamPage),
     /// Asks for the install. The answer is `Done` while it runs, and then `Installed`.
     Install,
-}
-
-/// A part of a snapshot file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Piece {
-    pub(crate) group: GroupId,
-    /// The snapshot, see [`acquaint_storage::Incoming`].
-    pub(crate) manifest_digest: u64,
-    /// The index of the file in the manifest.
-    pub(crate) file: u32,
-    pub(crate) offset: u64,
-    pub(crate) crc32: u32,
-    pub(crate) bytes: Bytes,
 }
 
 /// An answer to a request.
@@ -132,8 +109,6 @@ pub(crate) enum Answer {
     Digest(Option<StateDigest>),
     /// The request was carried out.
     Done,
-    /// The received bytes of each file of the snapshot.
-    Offered { bytes: Vec<u64> },
     /// The vote of the receiver after the installation. The leader compares it with its own.
     Installed { vote: VoteRow },
     /// The request was not carried out.

@@ -157,23 +157,14 @@ impl PeerNetwork {
         option: &RPCOption,
         is_pre_vote: bool,
     ) -> Result<VoteResponse<Types<R>>, RPCError<Types<R>>> {
-        let (group, vote) = (self.peers.group, encoding::vote_row(&request.vote));
-        let (last, within) = (request.last_log_id.map(encoding::position), option.soft_ttl());
-        let is_transfer = request.leadership_transfer_from.is_some();
-        let plain = Request::Vote { group, vote, last, is_transfer, is_pre_vote };
-        let in_transfer = request.leadership_transfer_from.map(|from| Request::VoteInTransfer {
-            group,
-            vote,
-            last,
-            from: encoding::vote_row(&from),
-        });
-        let mut answer =
-            self.ask(Lane::Control, in_transfer.as_ref().unwrap_or(&plain), within).await;
-        // The peer runs 0.2.0.
-        if is_transfer && matches!(answer, Ok(Answer::Refused(Refusal::Malformed { .. }))) {
-            answer = self.ask(Lane::Control, &plain, within).await;
-        }
-        match answer.map_err(failed)? {
+        let request = Request::Vote {
+            group: self.peers.group,
+            vote: encoding::vote_row(&request.vote),
+            last: request.last_log_id.map(encoding::position),
+            transfer_from: request.leadership_transfer_from.as_ref().map(encoding::vote_row),
+            is_pre_vote,
+        };
+        match self.ask(Lane::Control, &request, option.soft_ttl()).await.map_err(failed)? {
             Answer::Voted { vote, last, granted } => {
                 // A new leader can fill the log of a voter without ever meeting a conflict.
                 let last = last.map(encoding::log_id);

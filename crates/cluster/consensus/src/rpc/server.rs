@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_storage::row::{EntryRow, PositionRow, VoteRow};
-use acquaint_storage::{GroupId, Manifest, SNAPSHOT_FORMAT, codec};
+use acquaint_storage::{GroupId, codec};
 use acquaint_telemetry::{RequestId, Trace};
 use acquaint_transport::{Handler, Lane, NodeId};
 use bytes::Bytes;
@@ -20,10 +20,9 @@ use crate::group::membership::Change;
 use crate::group::propose::refusal;
 use crate::log::encoding;
 use crate::rpc::authorization::refusal_of;
-use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request, StreamStep};
+use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request};
 use crate::runtime::Runtime;
-use crate::state::snapshot::{Receiver, stream_step};
-use crate::type_config::Vote;
+use crate::state::snapshot::stream_step;
 
 /// Answers the requests of peers. Groups are added as they start, and removed when the node stops.
 pub(crate) struct Server<R: Runtime> {
@@ -32,8 +31,6 @@ pub(crate) struct Server<R: Runtime> {
 
 struct Inner<R: Runtime> {
     groups: RwLock<BTreeMap<GroupId, Group<R>>>,
-    /// The receiver holds the store, so it is removed when the node stops.
-    receiver: RwLock<Option<Arc<Receiver>>>,
     counters: Arc<Counters>,
 }
 
@@ -44,12 +41,8 @@ impl<R: Runtime> Clone for Server<R> {
 }
 
 impl<R: Runtime> Server<R> {
-    pub(crate) fn new(receiver: Receiver, counters: Arc<Counters>) -> Self {
-        let inner = Inner {
-            groups: RwLock::default(),
-            receiver: RwLock::new(Some(Arc::new(receiver))),
-            counters,
-        };
+    pub(crate) fn new(counters: Arc<Counters>) -> Self {
+        let inner = Inner { groups: RwLock::default(), counters };
         Server { inner: Arc::new(inner) }
     }
 
@@ -57,10 +50,9 @@ impl<R: Runtime> Server<R> {
         self.inner.groups.write().insert(group.id(), group);
     }
 
-    /// Releases all groups and the store. Later requests are refused with `NoGroup`.
+    /// Releases all groups, and with them the store. Later requests are refused with `NoGroup`.
     pub(crate) fn clear(&self) {
         self.inner.groups.write().clear();
-        self.inner.receiver.write().take();
     }
 }
 
@@ -82,12 +74,6 @@ impl<R: Runtime> Inner<R> {
         match request {
             Request::ReadIndexes { groups, lease } => self.read_indexes(groups, lease).await,
             Request::Probe => self.probed(),
-            Request::Offer { manifest } => self.offer(1, *manifest).await,
-            Request::OfferOfFormat { format, manifest } => self.offer(format, *manifest).await,
-            Request::Piece(piece) => match self.receiver() {
-                Some(receiver) => receiver.piece::<R>(piece).await,
-                None => Answer::Refused(Refusal::NoGroup),
-            },
             // Views that were taken before a replica closed stay readable.
             Request::Call { group, .. } => match self.any_group(group) {
                 Some(group) => self.answer_of(&group, from, request).await,
@@ -95,7 +81,6 @@ impl<R: Runtime> Inner<R> {
             },
             Request::Append { group, .. }
             | Request::Vote { group, .. }
-            | Request::VoteInTransfer { group, .. }
             | Request::TransferLeader { group, .. }
             | Request::Propose { group, .. }
             | Request::Change { group, .. }
@@ -107,8 +92,7 @@ impl<R: Runtime> Inner<R> {
             | Request::Describe { group }
             | Request::Leave { group }
             | Request::Confirmed { group, .. }
-            | Request::Stream { group, .. }
-            | Request::Install { group, .. } => match self.group(group) {
+            | Request::Stream { group, .. } => match self.group(group) {
                 Some(group) => self.answer_of(&group, from, request).await,
                 None => Answer::Refused(Refusal::NoGroup),
             },
@@ -132,10 +116,6 @@ impl<R: Runtime> Inner<R> {
         }
     }
 
-    fn receiver(&self) -> Option<Arc<Receiver>> {
-        self.receiver.read().clone()
-    }
-
     async fn answer_of(&self, group: &Group<R>, from: NodeId, request: Request) -> Answer {
         if let Some(reason) = refusal_of(group, from, &request) {
             self.counters.requests_refused.add();
@@ -146,12 +126,8 @@ impl<R: Runtime> Inner<R> {
             Request::Append { vote, previous, entries, committed, .. } => {
                 append(group, vote, previous, entries, committed).await
             }
-            Request::Vote { vote, last, is_transfer, is_pre_vote, .. } => {
-                let leader = if is_transfer { leader_before(group, vote).await } else { None };
-                request_vote(group, vote, last, leader, is_pre_vote).await
-            }
-            Request::VoteInTransfer { vote, last, from, .. } => {
-                request_vote(group, vote, last, Some(encoding::vote(from)), false).await
+            Request::Vote { vote, last, transfer_from, is_pre_vote, .. } => {
+                request_vote(group, vote, last, transfer_from, is_pre_vote).await
             }
             Request::TransferLeader { from, to, last, .. } => transfer(group, from, to, last).await,
             Request::Propose { command, requests, .. } => {
@@ -190,31 +166,10 @@ impl<R: Runtime> Inner<R> {
                 group.check_confirmed(from, encoding::log_id(entry)).await;
                 Answer::Done
             }
-            Request::Stream { step: StreamStep::Begin { format, .. }, .. }
-                if format != SNAPSHOT_FORMAT =>
-            {
-                unknown_format(group.id(), format)
-            }
             Request::Stream { vote, serial, step, .. } => {
                 Box::pin(stream_step(group, vote, serial, step)).await
             }
-            Request::Install { vote, manifest_digest, .. } => {
-                let Some(receiver) = self.receiver() else {
-                    return Answer::Refused(Refusal::NoGroup);
-                };
-                // Runs in its own task: it must finish even if the leader stops waiting.
-                let group = group.clone();
-                let installing =
-                    R::spawn(async move { receiver.install(&group, vote, manifest_digest).await });
-                installing.await.unwrap_or_else(|gone| {
-                    Answer::Refused(Refusal::Stopped { reason: gone.to_string() })
-                })
-            }
-            Request::ReadIndexes { .. }
-            | Request::Probe
-            | Request::Offer { .. }
-            | Request::OfferOfFormat { .. }
-            | Request::Piece(_) => Answer::Refused(Refusal::Malformed {
+            Request::ReadIndexes { .. } | Request::Probe => Answer::Refused(Refusal::Malformed {
                 reason: "the request does not name a single group".to_string(),
             }),
         }
@@ -240,16 +195,6 @@ impl<R: Runtime> Inner<R> {
         match group.change_here(change).await {
             Ok(index) => Answer::Changed { index },
             Err(error) => Answer::Refused(refusal(error)),
-        }
-    }
-
-    async fn offer(&self, format: u32, manifest: Manifest) -> Answer {
-        if format > SNAPSHOT_FORMAT {
-            return unknown_format(manifest.group, format);
-        }
-        match (self.group(manifest.group), self.receiver()) {
-            (Some(_), Some(receiver)) => receiver.offer::<R>(manifest).await,
-            _ => Answer::Refused(Refusal::NoGroup),
         }
     }
 
@@ -297,18 +242,11 @@ async fn append<R: Runtime>(
     }
 }
 
-/// The leader that has probably begun a transfer, which a candidate of 0.2.0 does not name: the one
-/// that this node follows, if its term is the one before the candidate's.
-async fn leader_before<R: Runtime>(group: &Group<R>, candidate: VoteRow) -> Option<Vote> {
-    let own = group.raft().with_raft_state(|state| *state.vote_ref()).await.ok()?;
-    (own.leader_id.term.checked_add(1) == Some(candidate.term)).then_some(own)
-}
-
 async fn request_vote<R: Runtime>(
     group: &Group<R>,
     vote: VoteRow,
     last: Option<PositionRow>,
-    transferring_leader: Option<Vote>,
+    transfer_from: Option<VoteRow>,
     is_pre_vote: bool,
 ) -> Answer {
     let last = last.map(encoding::log_id);
@@ -317,7 +255,7 @@ async fn request_vote<R: Runtime>(
     }
     group.confirmations().check_log_end::<R>(NodeId(vote.node), last);
     let mut request = VoteRequest::new(encoding::vote(vote), last);
-    request.leadership_transfer_from = transferring_leader;
+    request.leadership_transfer_from = transfer_from.map(encoding::vote);
     let answer = if is_pre_vote {
         group.raft().pre_vote(request).await
     } else {
@@ -355,12 +293,6 @@ async fn transfer<R: Runtime>(
         })),
         Err(error) => stopped(&error),
     }
-}
-
-fn unknown_format(group: GroupId, format: u32) -> Answer {
-    let reason = format!("this node needs a snapshot of format {format}: upgrade it");
-    tracing::warn!(%group, "{reason}");
-    Answer::Refused(Refusal::Malformed { reason })
 }
 
 fn stopped(error: &dyn std::error::Error) -> Answer {

@@ -435,17 +435,16 @@ mod tests {
         let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
         let notes = Arc::new(Notes::default());
         let worker = Worker::start(Threading::Inline, String::new()).unwrap();
-        let state_of_notes = Arc::new(state(directories[0].path(), notes.clone()));
+        let to = Arc::new(state(directories[0].path(), notes.clone()));
         let (mut machine, applied) =
-            StateMachine::<TokioRuntime>::new(state_of_notes, None, worker, 1, Arc::new(drop));
+            StateMachine::<TokioRuntime>::new(to.clone(), None, worker, 1, Arc::new(drop));
         assert!(notes.applied.set(applied).is_ok());
         let entries = futures::stream::iter([Ok((entry(3), None))]);
         RaftStateMachine::apply(&mut machine, entries).await.unwrap();
 
         let from = state(directories[1].path(), Arc::new(Nothing));
         from.apply(&[entry(9)]).unwrap();
-        let files = directories[1].path().join("files");
-        from.export(&files).unwrap();
+        let files = to.store.receive_from(&from.store, from.group, &from.slot_map).unwrap();
         let snapshot = SnapshotData::Files(files);
         machine.install_snapshot(&from.meta().unwrap(), snapshot).await.unwrap();
         let expected = [("refresh", 0), ("published", 3), ("restored", 3), ("published", 9)];

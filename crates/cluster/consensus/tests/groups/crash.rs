@@ -5,7 +5,7 @@ use std::sync::Arc;
 use acquaint_consensus::{Consensus, Error, TokioRuntime};
 use bytes::Bytes;
 
-use crate::ledger::{FAULT, Ledger, POISON, entries, group, open, options, propose, start};
+use crate::ledger::{EntryRecorder, FAULT, POISON, entries, group, open, options, propose, start};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_entry_that_was_appended_but_not_applied_is_applied_at_the_next_start() {
@@ -24,7 +24,7 @@ async fn an_entry_that_was_appended_but_not_applied_is_applied_at_the_next_start
     assert_eq!(entries(&store, group(0)).count, 1, "nothing is skipped");
 
     let mut forgiving = options(&store, 2);
-    forgiving.groups[0].1 = Arc::new(Ledger { forgives: true });
+    forgiving.groups[0].1 = Arc::new(EntryRecorder { forgives: true });
     let node: Consensus<TokioRuntime> = Consensus::start(forgiving).await.unwrap();
     assert_eq!(entries(&store, group(0)).count, 2);
     assert_eq!(propose(node.group(group(0)).unwrap(), b"third").await, 3);

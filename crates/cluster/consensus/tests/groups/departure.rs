@@ -20,7 +20,7 @@ const NEW: NodeId = NodeId(2);
 #[derive(Serialize, Deserialize)]
 enum Request {
     Append(GroupId, VoteRow, Option<PositionRow>, Vec<EntryRow>, Option<PositionRow>),
-    Vote { group: GroupId, vote: VoteRow, last: Option<PositionRow>, transfer: bool, pre: bool },
+    Vote(GroupId, VoteRow, Option<PositionRow>, Option<VoteRow>, bool),
 }
 
 impl Stored for Request {
@@ -103,7 +103,7 @@ async fn a_former_host_votes_for_no_shorter_log() {
     cluster.stop(NEW).await;
     let request = |term, last| {
         let vote = VoteRow { term, node: NEW.0, committed: false };
-        Request::Vote { group: group(0), vote, last: Some(last), transfer: true, pre: false }
+        Request::Vote(group(0), vote, Some(last), None, false)
     };
     let shorter = log.last().unwrap().position;
     let longer = PositionRow { term: 99, node: NEW.0, index: 99 };

@@ -17,7 +17,7 @@ use crate::wires::Cluster;
 #[derive(Serialize, Deserialize)]
 enum Forged {
     Append,
-    Vote { group: GroupId, vote: VoteRow, last: Option<()>, transfer: bool, pre: bool },
+    Vote { group: GroupId, vote: VoteRow, last: Option<()>, from: Option<VoteRow>, pre: bool },
     TransferLeader,
     Propose { group: GroupId, command: Bytes, requests: Vec<u128> },
     Change,
@@ -46,7 +46,6 @@ enum Answer {
     Compared,
     Digest(Option<StateDigest>),
     Done,
-    Offered,
     Installed,
     Refused(Refusal),
 }
@@ -94,7 +93,7 @@ fn forged_requests_change_nothing() {
         assert!(refused.contains("node 9 is not a member"), "{refused}");
 
         let vote = VoteRow { term: 1_000, node: 1, committed: false };
-        let forged = Forged::Vote { group, vote, last: None, transfer: false, pre: false };
+        let forged = Forged::Vote { group, vote, last: None, from: None, pre: false };
         let refused = reason(send(&cluster, stranger, leader, forged).await);
         assert!(refused.contains("that of node 1, not of node 9"), "{refused}");
 

@@ -28,10 +28,10 @@ pub(crate) struct Entries {
 
 /// The row that marks an applied entry.
 #[derive(Serialize, Deserialize)]
-struct Mark;
+struct AppliedEntry;
 
 #[derive(Default)]
-pub(crate) struct Ledger {
+pub(crate) struct EntryRecorder {
     pub(crate) forgives: bool,
 }
 
@@ -40,12 +40,12 @@ impl Stored for Entries {
     const VERSION: u8 = 1;
 }
 
-impl Stored for Mark {
+impl Stored for AppliedEntry {
     const NAME: &'static str = "Mark";
     const VERSION: u8 = 1;
 }
 
-impl Machine for Ledger {
+impl Machine for EntryRecorder {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
         let At { group, index } = at;
         if command == POISON && !self.forgives {
@@ -54,7 +54,7 @@ impl Machine for Ledger {
         assert!(!command.starts_with(FAULT), "no ledger takes this");
         let mark = Key::Outbox { group, index, seq: 0 };
         assert!(!batch.contains(&mark)?, "{group} applied {index} twice");
-        batch.put(&mark, &Mark);
+        batch.put(&mark, &AppliedEntry);
         let key = entries_key(group);
         let mut entries: Entries = batch.get(&key)?.unwrap_or_default();
         entries.count += 1;
@@ -79,7 +79,7 @@ impl AfterLog {
 impl Machine for AfterLog {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
         *self.last.lock().unwrap() = Some(at);
-        Ledger::default().apply(at, command, batch)
+        EntryRecorder::default().apply(at, command, batch)
     }
 
     fn refresh(&self) -> Result<(), Error> {
@@ -109,7 +109,7 @@ pub(crate) fn open(directory: &Path) -> Store {
 
 pub(crate) fn options(store: &Store, groups: u16) -> Options {
     let machine = |k| {
-        let machine: Arc<dyn Machine> = Arc::new(Ledger::default());
+        let machine: Arc<dyn Machine> = Arc::new(EntryRecorder::default());
         (group(k), machine)
     };
     let groups_and_machines = (0..groups).map(machine).collect();
@@ -138,7 +138,7 @@ pub(crate) fn entries(store: &Store, id: GroupId) -> Entries {
 }
 
 fn entries_key(group: GroupId) -> Key {
-    Key::Change { group, index: 0, seq: 0 }
+    Key::Fence { group }
 }
 
 /// FNV-1a over the previous digest and the command.

@@ -1,13 +1,13 @@
 //! A snapshot has the state at one log position. Another store that installs it continues from
 //! there.
 
-use acquaint_storage::SnapshotFiles;
+use acquaint_storage::SlotMap;
 use bytes::Bytes;
 
 use crate::ledger::{entries, group, open, propose, start};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_carry_a_group_into_a_second_store() {
+async fn a_snapshot_carries_a_group_into_a_second_store() {
     let directories = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
     let first = open(directories[0].path());
     let node = start(&first, 2).await;
@@ -17,7 +17,7 @@ async fn files_carry_a_group_into_a_second_store() {
     }
     propose(node.group(group(1)).unwrap(), b"of another group").await;
 
-    // Commands are applied during the export.
+    // Commands are applied during the copy.
     let writer = tokio::spawn({
         let ledger = ledger.clone();
         async move {
@@ -26,14 +26,12 @@ async fn files_carry_a_group_into_a_second_store() {
             }
         }
     });
-    let files = directories[0].path().join("exported");
-    ledger.export(&files).await.unwrap();
+    let second = open(directories[1].path());
+    second.copy_group(&first, group(0), &SlotMap::new(2)).unwrap();
     writer.await.unwrap();
     let final_count = entries(&first, group(0)).count;
     node.shutdown().await;
 
-    let second = open(directories[1].path());
-    second.install(&SnapshotFiles::open(&files).unwrap()).unwrap();
     let carried = entries(&second, group(0));
     assert!((50..=final_count).contains(&carried.count), "{carried:?}");
     assert_eq!(entries(&second, group(1)).count, 0, "of this group only");

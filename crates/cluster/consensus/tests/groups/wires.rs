@@ -24,8 +24,8 @@ struct Plugs {
     muted: BTreeSet<NodeId>,
     /// The pairs of nodes between which the requests of the first are lost without an error.
     cuts: BTreeSet<(NodeId, NodeId)>,
-    /// The nodes that cannot decode a probe, like an earlier program, with the number of probes.
-    earlier: BTreeMap<NodeId, u64>,
+    /// The nodes that refuse probes, like one that starts, with the number of probes.
+    refusing: BTreeMap<NodeId, u64>,
     /// The nodes that confirm entries a second late.
     slow: BTreeSet<NodeId>,
 }
@@ -57,7 +57,7 @@ impl Wires {
 
     /// Lets a node refuse probes from now on, and returns how many it has refused.
     pub(crate) fn refuse_probes(&self, node: NodeId) -> u64 {
-        *self.plugs.lock().unwrap().earlier.entry(node).or_default()
+        *self.plugs.lock().unwrap().refusing.entry(node).or_default()
     }
 
     pub(crate) fn slow_down(&self, node: NodeId) {
@@ -108,7 +108,7 @@ impl Transport for Plug {
         let wires = self.wires.clone();
         // A probe is only a header and the number of its variant.
         if let [version, packing, _] = request[..]
-            && let Some(refused) = wires.plugs.lock().unwrap().earlier.get_mut(&to)
+            && let Some(refused) = wires.plugs.lock().unwrap().refusing.get_mut(&to)
         {
             *refused += 1;
             request = vec![version, packing, 200].into();

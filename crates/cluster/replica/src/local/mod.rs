@@ -9,6 +9,7 @@ mod positions;
 mod propose;
 mod rows;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -22,6 +23,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{GroupId, SlotMap, Store, View};
 use arc_swap::ArcSwap;
+use serde_json::Value;
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
@@ -119,7 +121,7 @@ impl LocalReplica {
     }
 
     /// Ends the waits of all followers, for a request that needs an index without changes.
-    pub fn wake_followers(&self) {
+    pub fn wake_feed_readers(&self) {
         self.replica().feed_news.wake_all();
     }
 
@@ -127,7 +129,7 @@ impl LocalReplica {
     pub fn set_stopping(&self) {
         self.stopping.store(true, Ordering::Release);
         // Requests that wait for changes end.
-        self.wake_followers();
+        self.wake_feed_readers();
         let consensus = &self.replica.consensus;
         consensus.set_leadership_refusal(Some(STOPPING));
     }
@@ -166,6 +168,16 @@ impl LocalReplica {
     /// The replicas of all groups on this node.
     pub fn groups(&self) -> impl Iterator<Item = &Group<TokioRuntime>> {
         self.replica.consensus.groups()
+    }
+
+    /// The preferences of customers who have none, from the configuration.
+    pub fn default_preferences(&self, workspace: WorkspaceId) -> BTreeMap<String, Value> {
+        let Some(workspace) = self.workspaces().get(workspace) else {
+            return BTreeMap::new();
+        };
+        let config = self.config();
+        let configured = config.workspaces.iter().find(|one| one.name == workspace.name);
+        configured.map(|one| one.default_preferences.clone()).unwrap_or_default()
     }
 
     /// The configuration in force.

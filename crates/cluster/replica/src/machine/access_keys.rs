@@ -48,21 +48,6 @@ fn no_room() -> RegistryOutcome {
     refused(format!("number of access keys exceeds the limit {ACCESS_KEYS_MAX}"))
 }
 
-/// Replaces all keys.
-pub(super) fn replace(
-    keys: impl ExactSizeIterator<Item = Entry>,
-    batch: &mut Batch<'_>,
-) -> Result<RegistryOutcome, Error> {
-    if keys.len() > ACCESS_KEYS_MAX {
-        return Ok(no_room());
-    }
-    for (digest, _) in access_keys(batch)? {
-        batch.delete(&Key::AccessKey { digest });
-    }
-    keys.for_each(|(digest, row)| put(digest, &row, batch));
-    Ok(RegistryOutcome::Done)
-}
-
 /// Adds the keys of workspaces that never had one.
 pub(super) fn import(keys: Vec<Entry>, batch: &mut Batch<'_>) -> Result<RegistryOutcome, Error> {
     let known = access_keys(batch)?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Outbox, Recent, Watermarks};
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Caused, IngestBatch};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, IngestBatch};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
@@ -15,7 +15,7 @@ use super::fence::Fence;
 use super::ingest::Ingest;
 use super::outbox::{OutboxRows, Output};
 use super::reemit::reemit;
-use super::refold::{self, Reach};
+use super::refold;
 use super::revoke::revoke;
 use super::slots::Slots;
 
@@ -88,43 +88,24 @@ impl AnchorsMachine {
 
 impl Machine for AnchorsMachine {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
-        let Caused { command, causes } = codec::decode::<Caused<AnchorsCommand>>(command)?;
-        let mut output = Output::new(at, causes.union());
+        let command: AnchorsCommand = codec::decode(command)?;
+        let mut output = Output::new(at, command.causes());
         let outcome = match command {
-            AnchorsCommand::Ingest(_) | AnchorsCommand::IngestEach(_) => {
-                self.ingest(at, Caused { command, causes }.into_batches(), &mut output, batch)?
-            }
+            AnchorsCommand::Ingest(batches) => self.ingest(at, batches, &mut output, batch)?,
             AnchorsCommand::SetSlots(map) => self.slots.set(at, map, batch)?,
             AnchorsCommand::TrimOutbox { applied } => {
                 let FeedPosition { index, seq } = applied;
                 let end = Key::Outbox { group: at.group, index, seq };
                 trim(batch, KeyRange::outbox(at.group), &end, &mut self.trimmed.lock())?
             }
-            // Nothing writes the rows of this feed any more.
-            AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
             AnchorsCommand::Revoke(message) => revoke(&message, &mut output, batch)?,
-            AnchorsCommand::Refold(change) => {
-                refold::apply(at, change, Reach::Interactions, &mut output, batch)?
-            }
-            AnchorsCommand::RevokeAnnotations(change) => {
-                let reach = Reach::AlsoAnnotations;
-                refold::apply(at, Some(change), reach, &mut output, batch)?
-            }
-            AnchorsCommand::Annotate(command) => refold::annotate(at, command, &mut output, batch)?,
+            AnchorsCommand::Refold(change) => refold::apply(at, change, &mut output, batch)?,
+            AnchorsCommand::Annotate(command) => refold::annotate(command, &mut output, batch)?,
             AnchorsCommand::Fence(marks) => self.fence.add(marks, batch)?,
             AnchorsCommand::Revise(command) => refold::revise(at, command, &mut output, batch)?,
             AnchorsCommand::Hold(command) => refold::change_hold(at, command, &mut output, batch)?,
-            AnchorsCommand::IndexStories { workspace, aliases } => {
-                refold::index_stories(workspace, &aliases, batch)?
-            }
-            AnchorsCommand::ReadOptOuts { workspace, opt_outs } => {
-                refold::read_opt_outs(workspace, opt_outs, batch)?
-            }
-            AnchorsCommand::ReadByEdition { workspace, edition } => {
-                refold::read_by_edition(workspace, edition, batch)?
-            }
-            AnchorsCommand::RankTraits { workspace, rules } => {
-                refold::rank_traits(workspace, rules, batch)?
+            AnchorsCommand::SetReading { workspace, rules } => {
+                refold::set_reading(workspace, &rules, batch)?
             }
             AnchorsCommand::Reemit(page) => reemit(page, &mut output, batch)?,
         };

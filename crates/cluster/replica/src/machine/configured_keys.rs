@@ -61,21 +61,13 @@ impl<'a> Comparison<'a> {
         if is_created && key.secrets.is_empty() {
             return Ok(Vec::new());
         }
-        if is_created && !self.file.is_first {
+        if is_created {
             return Err("a key of `acquaint key create` has this id: choose another name".into());
         }
-        // Earlier releases forgot secrets at a revocation and at a second rotation, so an unknown
-        // secret of their stores can be an ended one.
-        let revoked_ms = own.iter().find_map(|(_, row)| row.revoked_ms);
-        let may_have_forgotten = self.file.is_first && (is_created || revoked_ms.is_some());
         let mut rows = Vec::new();
         for (digest, wanted) in &key.secrets {
             let row = match self.known.get(digest) {
                 Some(known) => self.taken_over(known, wanted)?,
-                None if may_have_forgotten => {
-                    let expires_ms = Some(self.file.at_ms);
-                    with_revocation(AccessKeyRow { expires_ms, ..wanted.clone() }, revoked_ms)
-                }
                 None => wanted.clone(),
             };
             rows.push((*digest, row));

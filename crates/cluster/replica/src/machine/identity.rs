@@ -10,15 +10,13 @@ use acquaint_identity::{
     Effects, Evidence, Fact, FactId, FactRow, Refusal, Resolver, RowKey, Source, Statement, Undo,
 };
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{Caused, IdentityCommand, IdentityOutcome, ObserveRow};
-use acquaint_storage::row::{
-    AllChanged, CauseList, Causes, FeedChange, FeedPosition, WatermarkRow,
-};
+use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
+use acquaint_storage::row::{AllChanged, Causes, FeedChange, FeedPosition, WatermarkRow};
 use acquaint_storage::{Batch, Error, Graph, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::rules::{self, Removal};
+use super::rules;
 use super::writing::{Writing, follow};
 use crate::serving_rules::{Epochs, ServingRules};
 
@@ -84,17 +82,15 @@ impl IdentityMachine {
 
 impl Machine for IdentityMachine {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
-        let Caused { command, causes: of_rows } = codec::decode::<Caused<_>>(command)?;
-        let causes = of_rows.union();
+        let command: IdentityCommand = codec::decode(command)?;
+        let causes = command.causes();
         let outcome = match command {
             IdentityCommand::DefineWorkspace { workspace, rules } => {
                 rules::define(at, workspace, rules, batch)?
             }
-            IdentityCommand::Observe { from, rows } => {
-                self.observe(at, from, with_causes(rows, &of_rows), None, batch)?
-            }
+            IdentityCommand::Observe { from, rows } => self.observe(at, from, rows, None, batch)?,
             IdentityCommand::Overtake { from, rows, through } => {
-                self.observe(at, from, with_causes(rows, &of_rows), Some(through), batch)?
+                self.observe(at, from, rows, Some(through), batch)?
             }
             IdentityCommand::State { workspace, fact } => {
                 self.with_rules(at, workspace, causes, batch, |resolver| resolver.fact(&fact))?
@@ -107,12 +103,7 @@ impl Machine for IdentityMachine {
             IdentityCommand::EraseFact { workspace, fact } => {
                 self.erase_fact(at, workspace, fact, causes, batch)?
             }
-            IdentityCommand::Step { workspace } => {
-                self.step(at, workspace, Removal::ByTable, causes, batch)?
-            }
-            IdentityCommand::StepByVertex { workspace } => {
-                self.step(at, workspace, Removal::ByVertex, causes, batch)?
-            }
+            IdentityCommand::Step { workspace } => self.step(at, workspace, causes, batch)?,
             IdentityCommand::BuildRules { workspace, rules: new } => {
                 self.serving_rules(at, workspace, batch, |serving_rules, batch| {
                     Ok(rules::build(serving_rules, new, batch))
@@ -161,11 +152,6 @@ impl Machine for IdentityMachine {
 }
 
 type Decision = Result<Result<Effects, Refusal>, Error>;
-
-fn with_causes(mut rows: Vec<ObserveRow>, causes: &CauseList) -> Vec<ObserveRow> {
-    rows.iter_mut().enumerate().for_each(|(place, row)| row.causes = causes.at(place));
-    rows
-}
 
 impl IdentityMachine {
     /// Runs `act` with the serving rules of a workspace, which must be defined.
@@ -332,7 +318,6 @@ impl IdentityMachine {
         &self,
         at: At,
         workspace: WorkspaceId,
-        removal: Removal,
         causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<IdentityOutcome, Error> {
@@ -342,12 +327,11 @@ impl IdentityMachine {
                 let graph = Graph::new(&*batch, serving_rules.partition);
                 Resolver::new(&graph, &serving_rules.rules).step()?
             };
-            // A step of an earlier version must leave a row that every node can read.
             let left_over = self.left_over.lock().get(&workspace).copied();
-            writing.causes = left_over.filter(|_| causes != Causes::UNNAMED).unwrap_or(causes);
+            writing.causes = left_over.unwrap_or(causes);
             self.write(effects, &serving_rules, &mut writing, batch)?;
             writing.causes = causes;
-            rules::advance(&serving_rules, &self.epochs, removal, &mut writing, batch)?;
+            rules::advance(&serving_rules, &self.epochs, &mut writing, batch)?;
             writing.finish(&self.feed, batch)?;
             let left = rules::left(batch, &self.epochs, at.group, workspace, 1)?;
             Ok(IdentityOutcome::Stepped { pending: !left.is_empty() })

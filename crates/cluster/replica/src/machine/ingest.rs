@@ -24,7 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
 use acquaint_profile::{
-    Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
+    Day, Flags, IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId,
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
@@ -59,10 +59,8 @@ pub(super) struct Ingest {
     outbox: BTreeMap<(StrandPlace, String), (u32, Causes)>,
     /// The size of the new interaction rows.
     stored_bytes: usize,
-    /// `None` while the group ranks consents by the first rule.
-    refolds: Option<RefoldsRow>,
-    /// `None` while the group has no index of notable interactions.
-    rules: Option<ReadingRow>,
+    refolds: RefoldsRow,
+    rules: ReadingRow,
 }
 
 /// The content of some added interactions.
@@ -102,8 +100,8 @@ impl Ingest {
             strands: BTreeMap::new(),
             outbox: BTreeMap::new(),
             stored_bytes: 0,
-            refolds: None,
-            rules: None,
+            refolds: RefoldsRow::default(),
+            rules: ReadingRow::default(),
         }
     }
 
@@ -114,9 +112,8 @@ impl Ingest {
         output: &mut Output,
         batch: &mut Batch<'_>,
     ) -> Result<Vec<MessageOutcome>, Error> {
-        self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
-        self.rules =
-            batch.get(&Key::Aliases { group: self.at.group, workspace: self.workspace })?;
+        self.refolds = refold::refolds(batch)?;
+        self.rules = refold::reading(self.workspace, batch)?;
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
         if locations.len() >= FETCHED_MESSAGES_MIN {
@@ -189,9 +186,10 @@ impl Ingest {
         self.follow_refolds(&location, &mut interaction, batch)?;
         let kept_apart = self.roll_up(&location, &interaction, by_day, causes, batch)?
             || interaction.is_taken_back();
-        if let Some(refolds) = self.refolds.as_mut().filter(|_| !interaction.is_by_id()) {
+        if !interaction.is_by_id() {
             let strand = (self.workspace, location.anchor, location.strand);
-            refold::add_late_evidence(refolds, strand, &interaction.source, &contribution, batch);
+            let source = &interaction.source;
+            refold::add_late_evidence(&mut self.refolds, strand, source, &contribution, batch);
         }
         self.observe(&location, &interaction, identifiers, &contribution, causes, batch);
         self.stored_bytes += batch.put_measured(
@@ -214,14 +212,12 @@ impl Ingest {
         interaction: &mut Interaction,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        let Some(refolds) = &self.refolds else {
-            return Ok(());
-        };
-        refold::flag_revoked(interaction, self.workspace, refolds, self.rules.as_ref())?;
+        let refolds = &self.refolds;
+        refold::flag_revoked(interaction, self.workspace, refolds, &self.rules);
         refold::mark_annotation(interaction, self.workspace, refolds);
         let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
         if refolding == Some((self.workspace, Some(location.anchor))) {
-            refold::add_late(interaction, location.row, self.rules.as_ref(), batch)?;
+            refold::add_late(interaction, location.row, &self.rules, batch)?;
         }
         Ok(())
     }
@@ -267,7 +263,7 @@ impl Ingest {
         causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<bool, Error> {
-        let (own, shelf) = indexed(interaction, self.rules.as_ref())?;
+        let (own, shelf) = indexed(interaction, &self.rules);
         if let Some(shelf) = shelf {
             let at = (self.workspace, location.anchor, location.row);
             batch.put(&notable_key(at, interaction, shelf), &NotableRow);
@@ -277,13 +273,9 @@ impl Ingest {
         let content = self.added.entry(place).or_default();
         content.causes.add(causes);
         content.sections = content.sections.with(sections(&own));
-        // A group without an index cannot tell which interactions are notable.
         content.has_words |= shelf.is_some()
-            || self.rules.is_none()
             || has_texts && interaction.notes().chain(interaction.own_texts()).next().is_some();
         let own = RollupRow::new(own, has_texts);
-        let merge =
-            if self.refolds.is_some() { Rollup::merge } else { Rollup::merge_by_first_rule };
         let mut kept_apart = false;
         for id in self.rollup_ids(location, interaction, by_day) {
             let rollup = match self.rollups.entry(id) {
@@ -291,7 +283,7 @@ impl Ingest {
                 Entry::Vacant(empty) => empty.insert(RollupUpdate::begin(id, batch)?),
             };
             // The rollup of a day is a part of that of the anchor.
-            kept_apart |= rollup.add_by(&own, merge, batch)?;
+            kept_apart |= rollup.add(&own, batch)?;
         }
         Ok(kept_apart)
     }
@@ -363,7 +355,7 @@ impl Ingest {
     /// Writes rollups, changed strands and the outbox.
     fn write(mut self, output: &mut Output, batch: &mut Batch<'_>) {
         for rollup in self.rollups.into_values() {
-            rollup.write(output.division(), batch);
+            rollup.write(batch);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;

@@ -6,8 +6,7 @@ use acquaint_consensus::At;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::command::{LifecycleCommand, RegistryOutcome, Trace};
 use acquaint_storage::row::{
-    DeadLetterRow, DeliveryRow, ErasureRow, RefusalSweepRow, RetentionRow, ScrubRow, SettingRow,
-    SourceRow, UndoRow,
+    DeadLetterRow, DeliveryRow, ErasureRow, RetentionRow, ScrubRow, SettingRow, SourceRow, UndoRow,
 };
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
@@ -56,12 +55,6 @@ pub(super) fn apply(
         }
         LifecycleCommand::AnnounceUndo(workspace, row) => {
             batch.put(&Key::Setting { name: UndoRow::setting(workspace) }, &SettingRow::Undo(row));
-        }
-        LifecycleCommand::SaveRefusalSweep(workspace, row) => {
-            // The late command of an earlier leader must not turn the sweep back.
-            if RefusalSweepRow::read(workspace, batch)?.slot < row.slot {
-                batch.put(&RefusalSweepRow::key(workspace), &SettingRow::RefusalSweep(row));
-            }
         }
         LifecycleCommand::SaveRetention(workspace, row) => {
             let key = Key::Setting { name: RetentionRow::setting(workspace) };

@@ -8,7 +8,7 @@
 //!   does not hold them back: if its program is too old, it cannot join (see `announce`).
 
 use acquaint_consensus::{At, NodeId};
-use acquaint_storage::command::{NODES_MAX, RegistryOutcome};
+use acquaint_storage::command::{FIRST_COMMANDS, NODES_MAX, RegistryOutcome};
 use acquaint_storage::row::{MemberRow, SettingRow};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
@@ -19,8 +19,6 @@ use super::registry::refused;
 pub const FIRST_NODE: u64 = 1;
 /// The setting with the highest version of commands that may be proposed.
 pub const COMMANDS: &str = "commands";
-/// The version of commands that every program knows.
-pub const FIRST_COMMANDS: u16 = 1;
 /// The longest address.
 const ADDRESS_BYTES_MAX: usize = 256;
 

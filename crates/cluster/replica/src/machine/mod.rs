@@ -34,4 +34,4 @@ mod writing;
 pub(crate) use anchors::AnchorsMachine;
 pub(crate) use identity::IdentityMachine;
 pub(crate) use registry::RegistryMachine;
-pub(crate) use rules::{Removal, left};
+pub(crate) use rules::left;

@@ -6,7 +6,7 @@ use acquaint_feed::FeedWriter;
 use acquaint_identity::Evidence;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedPosition, OutboxRow};
-use acquaint_storage::{Batch, Division, Error, Key};
+use acquaint_storage::{Batch, Error, Key};
 
 /// Outbox rows with their positions, in order.
 pub(super) type OutboxRows = Vec<(FeedPosition, OutboxRow)>;
@@ -23,11 +23,6 @@ pub(super) struct Output {
 impl Output {
     pub(super) fn new(at: At, causes: Causes) -> Self {
         Self { at, causes, rows: Vec::new(), changes: Vec::new() }
-    }
-
-    /// The rule by which the command writes rollups.
-    pub(super) fn division(&self) -> Division {
-        Division::of(self.causes)
     }
 
     /// The sequence number of the next outbox row.

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! admitted ─► token, unused ── claim ─► certificate name ─► removed with the node
-//! first node, or a node from before TLS ──────┘
+//! first node ─────────────────────────────────┘
 //! ```
 //!
 //! - A token is used once. Of several claims with it, the first one in the log succeeds.

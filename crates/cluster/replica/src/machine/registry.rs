@@ -84,14 +84,7 @@ impl Machine for RegistryMachine {
         }
         let outcome = match command {
             RegistryCommand::DefineWorkspace(row) => define(row, batch)?,
-            RegistryCommand::SetAccessKeys(keys) => {
-                let keys = keys.into_iter().map(|(digest, first)| (digest, first.into()));
-                access_keys::replace(keys, batch)?
-            }
             RegistryCommand::SetSlotMap(map) => set_slot_map(map, batch)?,
-            RegistryCommand::Admit { peer_address, http_address } => {
-                members::admit(at, peer_address, http_address, batch)?
-            }
             RegistryCommand::Announce { node, member } => members::announce(node, member, batch)?,
             RegistryCommand::SetDraining { node, draining } => {
                 members::set_draining(node, draining, batch)?
@@ -155,7 +148,7 @@ impl Machine for RegistryMachine {
             RegistryCommand::SetQuotas { workspace, quotas } => {
                 set_quotas(workspace, &quotas, batch)?
             }
-            RegistryCommand::AdmitWithToken { peer_address, http_address, key, expires_ms } => {
+            RegistryCommand::Admit { peer_address, http_address, key, expires_ms } => {
                 let admitted = members::admit(at, peer_address, http_address, batch)?;
                 peer_proof::issue_token(&admitted, key, expires_ms, batch);
                 admitted
@@ -207,13 +200,7 @@ impl Machine for RegistryMachine {
             }
             RegistryCommand::RecordTransitions { workspace, after, rows, standings } => {
                 self.feed.wake(workspace);
-                let time = rows.first().map(|row| row.time);
-                segments::record(workspace, after, time, &rows, &standings, batch)?
-            }
-            RegistryCommand::RecordAudiences { workspace, after, rows, standings } => {
-                self.feed.wake(workspace);
-                let time = rows.first().map(|row| row.time);
-                segments::record(workspace, after, time, &rows, &standings, batch)?
+                segments::record(workspace, after, &rows, &standings, batch)?
             }
             RegistryCommand::Lifecycle(command) => {
                 lifecycle::apply(at, command, &mut self.saved.lock(), batch)?

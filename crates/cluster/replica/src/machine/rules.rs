@@ -19,13 +19,12 @@ use acquaint_identity::{
     Resolver, RetiringEpoch, RowKey, RowPrefix, RowValue, RulesRow, Stage,
 };
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{Command, IdentityCommand, IdentityOutcome, RulesRefusal};
+use acquaint_storage::command::{IdentityOutcome, RulesRefusal};
 use acquaint_storage::row::IdentityRow;
 use acquaint_storage::{
     Batch, Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, RowBytes, codec,
 };
 
-use super::members::allowed_commands;
 use super::writing::Writing;
 use crate::serving_rules::{Epochs, FIRST_EPOCH, ServingRules, rules_key};
 
@@ -37,31 +36,6 @@ const LEAVING_ROWS_MAX: usize = 1_024;
 const LEAVING_NODES_MAX: usize = 8_192;
 /// Pending rows that a switch searches for unfinished work on sources.
 const SOURCES_SEARCHED_MAX: usize = 1_024;
-
-/// The order in which steps delete the rows of an old epoch.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Removal {
-    /// The order of keys, for clusters with an older node. It passes all packs for each table.
-    ByTable,
-    /// The rows of each vertex together, and then all others.
-    ByVertex,
-}
-
-impl Removal {
-    /// The best order that every node knows. The effect of a command must not depend on it.
-    pub(crate) fn allowed(rows: &impl Read, workspace: WorkspaceId) -> Result<Self, Error> {
-        let is_known = Self::ByVertex.step(workspace).since() <= allowed_commands(rows)?;
-        Ok(if is_known { Self::ByVertex } else { Self::ByTable })
-    }
-
-    /// The command of a step with this order.
-    pub(crate) fn step(self, workspace: WorkspaceId) -> IdentityCommand {
-        match self {
-            Self::ByTable => IdentityCommand::Step { workspace },
-            Self::ByVertex => IdentityCommand::StepByVertex { workspace },
-        }
-    }
-}
 
 /// Defines the first rules of a workspace. Repeating this changes nothing.
 pub(super) fn define(
@@ -166,7 +140,6 @@ pub(super) fn cancel(
 pub(super) fn advance(
     serving_rules: &ServingRules,
     known: &Epochs,
-    removal: Removal,
     writing: &mut Writing,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
@@ -180,7 +153,7 @@ pub(super) fn advance(
             put_epochs(partition, epochs, batch);
         }
     } else if let Some(leaving) = epochs.retiring
-        && remove(serving_rules, leaving, removal, writing, batch)?
+        && remove(serving_rules, leaving, writing, batch)?
     {
         epochs.retiring = None;
         put_epochs(partition, epochs, batch);
@@ -192,13 +165,12 @@ pub(super) fn advance(
 fn remove(
     serving_rules: &ServingRules,
     leaving: RetiringEpoch,
-    removal: Removal,
     writing: &mut Writing,
     batch: &mut Batch<'_>,
 ) -> Result<bool, Error> {
     let PartitionId { group, workspace, .. } = serving_rules.partition;
     let old = PartitionId { group, workspace, epoch: leaving.epoch };
-    let (rows, is_more) = next_leaving(batch, old, removal, LEAVING_ROWS_MAX)?;
+    let (rows, is_more) = next_leaving(batch, old, LEAVING_ROWS_MAX)?;
     let mut asked = 0;
     for (key, value) in rows {
         if asked >= LEAVING_NODES_MAX {
@@ -219,16 +191,16 @@ fn remove(
     Ok(!is_more)
 }
 
-/// Up to `limit` rows of an old epoch that are deleted next, and whether it may have more.
+/// Up to `limit` rows of an old epoch that are deleted next, and whether it may have more. The rows
+/// of each vertex go together, since they share a pack, and all others follow.
 fn next_leaving(
     rows: &impl Read,
     old: PartitionId,
-    removal: Removal,
     limit: usize,
 ) -> Result<(Vec<RowBytes>, bool), Error> {
     let (PartitionId { group, workspace, epoch }, mut next) = (old, Vec::new());
     // A vertex has about eight rows.
-    let vertices = if removal == Removal::ByVertex { limit.div_ceil(8) } else { 0 };
+    let vertices = limit.div_ceil(8);
     for (key, _) in Graph::new(rows, old).scan(&RowPrefix::Vertices, None, vertices)? {
         let RowKey::Vertex { vertex } = key else { continue };
         for range in KeyRange::of_vertex(group, workspace, epoch, vertex) {
@@ -283,7 +255,7 @@ pub(crate) fn left<R: Read>(
     if let Some(RetiringEpoch { epoch, .. }) = epochs.retiring {
         // The first row of an old epoch. It changes with each step that deletes rows.
         let old = PartitionId { group, workspace, epoch };
-        for (key, _) in next_leaving(rows, old, Removal::allowed(rows, workspace)?, 1)?.0 {
+        for (key, _) in next_leaving(rows, old, 1)?.0 {
             left.push((Key::decode(&key)?, RowValue::Mark));
         }
     }

@@ -70,7 +70,7 @@ struct Changed {
 
 impl Writing {
     pub(super) fn new(at: At) -> Self {
-        Self { at, causes: Causes::UNNAMED, changed: BTreeMap::new() }
+        Self { at, causes: Causes::NONE, changed: BTreeMap::new() }
     }
 
     pub(super) fn write(&mut self, decided: Decided, batch: &mut Batch<'_>) {

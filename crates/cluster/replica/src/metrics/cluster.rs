@@ -224,17 +224,7 @@ impl ClusterMetrics {
 }
 
 fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheus::Error> {
-    let counters: [(&str, &str, Counted); 17] = [
-        (
-            "acquaint_proposals_microseconds_total",
-            "Earlier form of acquaint_proposals_seconds_total.",
-            |counters| &counters.proposals_micros,
-        ),
-        (
-            "acquaint_apply_microseconds_total",
-            "Earlier form of acquaint_apply_seconds_total.",
-            |counters| &counters.apply_micros,
-        ),
+    let counters: [(&str, &str, Counted); 14] = [
         (
             "acquaint_peer_requests_refused_total",
             "Requests of other nodes that came from the wrong node, such as a removed one.",
@@ -267,9 +257,6 @@ fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheu
         ),
         ("acquaint_applied_entries_total", "Applied log entries.", |counters| {
             &counters.applied_entries
-        }),
-        ("acquaint_prepared_entries_total", "Retired: always 0.", |counters| {
-            &counters.prepared_entries
         }),
         ("acquaint_barrier_readers_total", "Reads that waited for a read barrier.", |counters| {
             &counters.barrier_readers

@@ -20,11 +20,11 @@ use acquaint_consensus::runtime::Runtime;
 use acquaint_error::Error;
 use acquaint_identity::RowValue;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::IdentityOutcome;
+use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::{Key, Store};
 use tokio::sync::Notify;
 
-use crate::machine::{Removal, left};
+use crate::machine::left;
 use crate::proposals::propose_repeatable;
 use crate::serving_rules::Epochs;
 use crate::worker::{Progress, Worker};
@@ -142,7 +142,7 @@ impl<R: Runtime> IdentitySteps<R> {
     }
 
     async fn step(&self, workspace: WorkspaceId) -> Result<(), Error> {
-        let command = Removal::allowed(&self.parts.store.view(), workspace)?.step(workspace);
+        let command = IdentityCommand::Step { workspace };
         let committed = propose_repeatable(&self.parts.store, &self.parts.identity, &command);
         match committed.await?.outcome {
             // The next round reads the rows: other commands may have deferred work meanwhile.

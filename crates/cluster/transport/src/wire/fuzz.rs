@@ -123,7 +123,7 @@ fn handshakes() {
         advertise: "node-1.internal:7400".to_owned(),
     };
     let program = "0.1.0".to_owned();
-    let welcome = Ok(Welcome { version: 1, node, frame_bytes_max: 1 << 20, program });
+    let welcome = Ok(Welcome { version: *VERSIONS.end(), node, frame_bytes_max: 1 << 20, program });
     let reason = "node 1 is not a member of the cluster".to_owned();
     let refusal = Err(Refusal { code: RefusalCode::NotMember, reason });
     let mut corpus: [Vec<u8>; 6] = Default::default();

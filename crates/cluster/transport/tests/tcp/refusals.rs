@@ -115,7 +115,13 @@ async fn other_versions_understand_each_other_as_far_as_a_refusal() {
             (7, 9),
             1,
             4,
-            "no common protocol version: the caller supports 7 to 9, node 2 supports 1 to 1",
+            "no common protocol version: the caller supports 7 to 9, node 2 supports 2 to 2",
+        ),
+        (
+            (1, 1),
+            1,
+            4,
+            "no common protocol version: the caller supports 1 to 1, node 2 supports 2 to 2",
         ),
         ((1, 9), 77, 6, "unknown lane 77"),
     ] {
@@ -126,7 +132,7 @@ async fn other_versions_understand_each_other_as_far_as_a_refusal() {
     }
     let hello = Hello { versions: (1, 9), ..Hello::new(1, 2) };
     let (_, code, welcome) = hello.say(asked.local_addr()).await;
-    assert_eq!((code, &welcome[..2]), (0, &[0, 1][..]), "version 1 is spoken");
+    assert_eq!((code, &welcome[..2]), (0, &[0, 2][..]), "version 2 is spoken");
 }
 
 #[tokio::test]

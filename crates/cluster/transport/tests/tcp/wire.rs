@@ -20,7 +20,7 @@ pub(crate) struct Hello {
 impl Hello {
     /// The handshake of an acceptable caller on the control lane.
     pub(crate) fn new(from: u64, to: u64) -> Hello {
-        Hello { versions: (1, 1), cluster: CLUSTER, from, to, lane: 1 }
+        Hello { versions: (2, 2), cluster: CLUSTER, from, to, lane: 1 }
     }
 
     /// The bytes of the handshake.
@@ -65,7 +65,7 @@ pub(crate) async fn welcome(stream: &mut TcpStream, node: u64) {
     let mut rest = vec![0; usize::from(u16::from_be_bytes([start[8], start[9]])) + 4];
     stream.read_exact(&mut rest).await.unwrap();
     let body =
-        [&[0, 0, 1][..], &node.to_be_bytes(), &u32::MAX.to_be_bytes(), b"\x07by hand"].concat();
+        [&[0, 0, 2][..], &node.to_be_bytes(), &u32::MAX.to_be_bytes(), b"\x07by hand"].concat();
     let length = u16::try_from(body.len()).unwrap().to_be_bytes();
     let crc = crc32fast::hash(&body).to_be_bytes();
     let reply = [b"acqreply", &length[..], &body, &crc].concat();

@@ -17,6 +17,8 @@ use crate::audit::{Applied, Audit, Effect};
 const TRIM_ROWS_MAX: usize = 1_000;
 /// The limit of messages per read.
 const PINNED_MAX: usize = 100_000;
+/// The messages borrow the keys of the outbox from this index on, which no log reaches.
+const PINNED: u64 = 1 << 62;
 
 /// The state machine of a board.
 pub(crate) struct Board {
@@ -84,15 +86,15 @@ impl Machine for Board {
 /// The messages of a key.
 pub(crate) fn pinned(store: &Store, group: GroupId, key: u8) -> Result<NumberSet, Error> {
     let first = pinned_key(group, key, 0);
-    let range = KeyRange::changes(group).starting_at(&first);
+    let range = KeyRange::outbox(group).starting_at(&first);
     let range = match key.checked_add(1) {
         Some(next) => range.before(&pinned_key(group, next, 0)),
-        None => range.before(&tally_key(group)),
+        None => range,
     };
     let rows = (store.view()).scan_bytes(&range, Order::Ascending, PINNED_MAX)?;
     let mut messages = NumberSet::new();
     for (row, _) in rows {
-        if let Key::Change { index, .. } = Key::decode(&row)? {
+        if let Key::Outbox { index, .. } = Key::decode(&row)? {
             messages.insert(u32::try_from(index & u64::from(u32::MAX)).unwrap_or(u32::MAX));
         }
     }
@@ -107,16 +109,17 @@ pub(crate) fn outbox_after(
     limit: usize,
 ) -> Result<Vec<Parcel>, Error> {
     let range = KeyRange::outbox(group).after(&parcel_key(group, index));
+    let range = range.before(&pinned_key(group, 0, 0));
     let rows = store.own_view().scan::<Parcel>(&range, Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(_, parcel)| parcel).collect())
 }
 
 fn pinned_key(group: GroupId, key: u8, message: u32) -> Key {
-    Key::Change { group, index: u64::from(key) << 32 | u64::from(message), seq: 0 }
+    Key::Outbox { group, index: PINNED | u64::from(key) << 32 | u64::from(message), seq: 0 }
 }
 
 fn tally_key(group: GroupId) -> Key {
-    Key::Change { group, index: u64::MAX, seq: 0 }
+    Key::Fence { group }
 }
 
 fn parcel_key(group: GroupId, index: u64) -> Key {

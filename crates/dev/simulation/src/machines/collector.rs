@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine, NodeId};
+use acquaint_identity::{KeyId, RowKey};
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store};
@@ -15,6 +16,10 @@ use crate::audit::{Applied, Audit, Effect};
 
 /// The limit of listed messages.
 const COLLECTED_MAX: usize = 1_000_000;
+/// The rows borrow the keys of vertices: the messages in one workspace, and the tally in another.
+const TAKEN: WorkspaceId = WorkspaceId(1);
+const TALLY: WorkspaceId = WorkspaceId(2);
+const EPOCH: u32 = 1;
 
 /// The state machine of the collector.
 pub(crate) struct Collector {
@@ -101,7 +106,7 @@ pub(crate) fn watermark(store: &Store, collector: GroupId, from: GroupId) -> Res
 
 /// All collected messages.
 pub(crate) fn collected(store: &Store, collector: GroupId) -> Result<Vec<Collected>, Error> {
-    let range = KeyRange::profile_changes(collector).before(&tally_key(collector));
+    let range = KeyRange::identity_epoch(collector, TAKEN, EPOCH);
     let rows = store.view().scan::<Collected>(&range, Order::Ascending, COLLECTED_MAX)?;
     Ok(rows.into_iter().map(|(_, taken)| taken).collect())
 }
@@ -111,13 +116,14 @@ fn watermark_key(identity: GroupId, from: GroupId) -> Key {
 }
 
 fn tally_key(group: GroupId) -> Key {
-    Key::ProfileChange { group, workspace: WorkspaceId(u32::MAX), number: 0 }
+    vertex_key(group, TALLY, 0)
 }
 
 fn taken_key(group: GroupId, from: GroupId, parcel: &Parcel) -> Key {
-    Key::ProfileChange {
-        group,
-        workspace: WorkspaceId(from.number().into()),
-        number: u64::from(parcel.key) << 32 | u64::from(parcel.message),
-    }
+    let message = u128::from(parcel.key) << 32 | u128::from(parcel.message);
+    vertex_key(group, TAKEN, u128::from(from.number()) << 64 | message)
+}
+
+fn vertex_key(group: GroupId, workspace: WorkspaceId, number: u128) -> Key {
+    Key::identity(group, workspace, EPOCH, RowKey::Vertex { vertex: KeyId(number.to_be_bytes()) })
 }

@@ -52,7 +52,8 @@ async fn admit(first: Running) -> Result<Vec<NodeId>, String> {
     let mut nodes = Vec::new();
     for number in 2..=NODES {
         let (peer_address, http_address) = (format!("host-{number}"), String::new());
-        let command = RegistryCommand::Admit { peer_address, http_address };
+        let command =
+            RegistryCommand::Admit { peer_address, http_address, key: [0; 32], expires_ms: 0 };
         match first.register(command).await? {
             RegistryOutcome::Admitted { node } => nodes.push(NodeId(node)),
             other => return Err(format!("{other:?}")),

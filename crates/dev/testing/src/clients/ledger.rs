@@ -10,12 +10,12 @@ use serde_json::Value;
 
 /// The sent and acknowledged messages, by message id.
 #[derive(Clone, Debug, Default)]
-pub struct Ledger {
+pub struct SentMessages {
     sent: BTreeSet<String>,
     acknowledged: BTreeSet<String>,
 }
 
-impl Ledger {
+impl SentMessages {
     /// Records a message. Call it before sending.
     pub fn send(&mut self, id: &str) {
         self.sent.insert(id.to_owned());
@@ -125,8 +125,8 @@ impl Export {
 mod tests {
     use super::*;
 
-    fn ledger() -> Ledger {
-        let mut ledger = Ledger::default();
+    fn ledger() -> SentMessages {
+        let mut ledger = SentMessages::default();
         ledger.send("a");
         ledger.send("b");
         ledger.acknowledge("a");

@@ -9,7 +9,7 @@ mod writer;
 
 pub use failover::{FailoverClients, FailoverReport};
 pub use import::{ImportOptions, import};
-pub use ledger::Ledger;
+pub use ledger::SentMessages;
 pub use observations::{Key, Observations};
 pub use observer::Observer;
 pub use writer::Writer;

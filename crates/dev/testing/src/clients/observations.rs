@@ -1,4 +1,5 @@
-//! The observations of all [`Observer`](super::Observer)s of a test, and the checks of the guarantees.
+//! The observations of all [`Observer`](super::Observer)s of a test, and the checks of the
+//! guarantees.
 //!
 //! ```text
 //!   Observer ─► Observations ─┬─ strong reads and writes of a key ─────► linearizable
@@ -27,7 +28,7 @@ use acquaint_history::{
 use rand::RngExt;
 use serde_json::Value;
 
-use super::Ledger;
+use super::SentMessages;
 
 /// Active customers.
 pub(super) const CUSTOMERS: usize = 6;
@@ -54,7 +55,7 @@ pub struct Observations {
     strong: Recorder<Key, SetInput, SetOutput>,
     steps: Mutex<Vec<Step<Key>>>,
     acknowledged: Mutex<Vec<(String, u32, Instant)>>,
-    ledger: Mutex<Ledger>,
+    ledger: Mutex<SentMessages>,
     /// Responses by kind of request and status; 0 is no response.
     counts: Mutex<BTreeMap<(&'static str, u16), u64>>,
     violations: Mutex<Vec<String>>,
@@ -103,7 +104,7 @@ impl Observations {
     }
 
     /// The sent and acknowledged messages.
-    pub fn ledger(&self) -> Ledger {
+    pub fn ledger(&self) -> SentMessages {
         self.ledger.lock().expect(LOCK).clone()
     }
 

@@ -11,7 +11,7 @@ use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
-use super::Ledger;
+use super::SentMessages;
 use crate::nodes::WRITE_KEY_SERVER;
 
 const USERS: usize = 8;
@@ -31,7 +31,7 @@ pub struct Writer {
     node: usize,
     messages: usize,
     pending: Vec<Value>,
-    ledger: Ledger,
+    ledger: SentMessages,
 }
 
 impl Writer {
@@ -49,12 +49,12 @@ impl Writer {
             nodes,
             messages: 0,
             pending: Vec::new(),
-            ledger: Ledger::default(),
+            ledger: SentMessages::default(),
         }
     }
 
     /// The messages of this client.
-    pub fn ledger(&self) -> &Ledger {
+    pub fn ledger(&self) -> &SentMessages {
         &self.ledger
     }
 

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use acquaint_profile::rollup::Entry;
 use acquaint_profile::{Timestamp, Value};
 
-pub use claims::{CLAIMS, exclude_claims};
+pub use claims::{CLAIMS, complete_claims};
 pub use owners::Owners;
 pub use ties::{AccountTrait, Tie, Ties, TiesBuilder};
 pub use totals::{OrderTotals, Share, Totals};

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Owners, Ties};
 use crate::Customer;
-use crate::settings::{Survey, Tone};
+use crate::settings::{MeasuredSurvey, Tone};
 
 /// The part of a customer in one account.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -153,7 +153,8 @@ impl Customer<'_> {
 
     /// The last answer on recommending that a server has reported, in each account.
     fn last_tones<'s>(&'s self, owners: &Owners<'s>) -> BTreeMap<&'s str, Tone> {
-        let answers = self.answers.iter().filter(|(_, answer)| answer.survey == Survey::Nps);
+        let answers =
+            self.answers.iter().filter(|(_, answer)| answer.survey == MeasuredSurvey::Nps);
         let tones = answers.filter_map(|(event, answer)| {
             let report = event.report.as_deref().filter(|report| !report.sender.public)?;
             owners.of_answer(report).zip(answer.tone())

@@ -112,11 +112,6 @@ impl ComputedTrait {
         data
     }
 
-    /// Whether it has `unless`, which the program of version 0.2.0 cannot read.
-    pub fn has_unless(&self) -> bool {
-        self.unless.is_some()
-    }
-
     /// Each selection of events, with the properties that it reads of them.
     pub(crate) fn selections(&self) -> impl Iterator<Item = (&Events, BTreeSet<Path>)> {
         let same = self.unless.as_ref().map(|unless| unless.same.clone());

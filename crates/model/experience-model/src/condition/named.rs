@@ -3,7 +3,7 @@
 use acquaint_profile::reading::Data;
 
 use super::comparison::Type::{self, Flag, Number, Text, Time};
-use crate::settings::Survey;
+use crate::settings::MeasuredSurvey;
 
 const ORDERS: &[Data] = &[Data::Orders];
 const PRODUCTS: &[Data] = &[Data::Orders, Data::Interactions, Data::Texts];
@@ -17,8 +17,8 @@ const EVENTS: &[Data] = &[Data::Interactions];
 /// A measure of a customer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Named {
-    Last(Survey),
-    Class(Survey),
+    Last(MeasuredSurvey),
+    Class(MeasuredSurvey),
     LastAsked,
     Orders,
     Aov,
@@ -61,12 +61,12 @@ pub(crate) enum Named {
 
 /// The name of each measure, the data that it reads, and the type of its value.
 pub(super) static NAMED: &[(&str, &[Data], Type, Named)] = &[
-    ("nps.last", SURVEYS, Number, Named::Last(Survey::Nps)),
-    ("nps.class", SURVEYS, Text, Named::Class(Survey::Nps)),
-    ("csat.last", SURVEYS, Number, Named::Last(Survey::Csat)),
-    ("csat.class", SURVEYS, Text, Named::Class(Survey::Csat)),
-    ("ces.last", SURVEYS, Number, Named::Last(Survey::Ces)),
-    ("ces.class", SURVEYS, Text, Named::Class(Survey::Ces)),
+    ("nps.last", SURVEYS, Number, Named::Last(MeasuredSurvey::Nps)),
+    ("nps.class", SURVEYS, Text, Named::Class(MeasuredSurvey::Nps)),
+    ("csat.last", SURVEYS, Number, Named::Last(MeasuredSurvey::Csat)),
+    ("csat.class", SURVEYS, Text, Named::Class(MeasuredSurvey::Csat)),
+    ("ces.last", SURVEYS, Number, Named::Last(MeasuredSurvey::Ces)),
+    ("ces.class", SURVEYS, Text, Named::Class(MeasuredSurvey::Ces)),
     ("last_asked", EVENTS, Time, Named::LastAsked),
     ("orders", ORDERS, Number, Named::Orders),
     ("aov", ORDERS, Number, Named::Aov),

@@ -6,12 +6,12 @@ use acquaint_story::Report;
 use serde::{Deserialize, Serialize};
 
 use super::event::label;
-use crate::settings::{Scale, Settings, Survey, Tone};
+use crate::settings::{MeasuredSurvey, Scale, Settings, Tone};
 
 /// An answer.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Answer {
-    pub(crate) survey: Survey,
+    pub(crate) survey: MeasuredSurvey,
     /// `None` if the score is missing or outside its scale.
     pub(crate) score: Option<(Thousandths, Scale)>,
     pub(crate) text: Option<String>,
@@ -21,9 +21,9 @@ impl Answer {
     pub(super) fn of(reading: &Reading<'_>, report: &Report, settings: &Settings) -> Option<Self> {
         let name = match report.name.as_str() {
             "survey_answered" => label(reading, &["survey"])?.to_lowercase(),
-            _ => Survey::Review.name().to_owned(),
+            _ => MeasuredSurvey::Review.name().to_owned(),
         };
-        let survey = Survey::ALL.into_iter().find(|survey| survey.name() == name)?;
+        let survey = MeasuredSurvey::ALL.into_iter().find(|survey| survey.name() == name)?;
         let score = reading.value(&["score", "rating"]).and_then(Thousandths::parse);
         let default = settings.scales[survey as usize];
         Some(Self {
@@ -42,6 +42,6 @@ impl Answer {
     }
 
     pub(crate) fn is_low_csat(&self) -> bool {
-        self.survey == Survey::Csat && self.is_negative()
+        self.survey == MeasuredSurvey::Csat && self.is_negative()
     }
 }

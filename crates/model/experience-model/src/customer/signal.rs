@@ -3,7 +3,7 @@
 use acquaint_profile::{Thousandths, Timestamp};
 
 use super::{Customer, Event};
-use crate::settings::Survey;
+use crate::settings::MeasuredSurvey;
 
 /// The highest remembered sentiment of a bad experience.
 const BAD: Thousandths = Thousandths(-400);
@@ -28,7 +28,7 @@ impl Sign {
         let sentiment = event.sentiment.filter(|_| with_inferred || !event.inferred.sentiment);
         let is_negative = event.has_negative_label || with_inferred && event.inferred.is_negative;
         let is_bad_answer = event.answer.as_ref().is_some_and(|answer| {
-            answer.is_negative() && answer.survey != Survey::Ces
+            answer.is_negative() && answer.survey != MeasuredSurvey::Ces
                 || sentiment.is_some_and(|score| score <= BAD)
         });
         let signs = [

@@ -23,7 +23,7 @@ pub use trouble::BadExperience;
 pub use worth::Worth;
 
 use crate::customer::{Event, ORDERED};
-use crate::settings::Survey;
+use crate::settings::MeasuredSurvey;
 use crate::span::Span;
 use crate::zone::DAY_MS;
 use crate::{Moment, Number};
@@ -103,9 +103,9 @@ impl<'a> Moment<'a> {
     /// All measures.
     pub fn measures(&self) -> Measures {
         Measures {
-            nps: self.score(Survey::Nps),
-            csat: self.score(Survey::Csat),
-            ces: self.score(Survey::Ces),
+            nps: self.score(MeasuredSurvey::Nps),
+            csat: self.score(MeasuredSurvey::Csat),
+            ces: self.score(MeasuredSurvey::Ces),
             last_asked: self.last_asked(),
             orders: self.orders(),
             values: self.values(self.expected_orders()),
@@ -148,7 +148,7 @@ impl<'a> Moment<'a> {
         last.or_else(|| Some(self.all_events(None).iter().rfind(|event| event.is_visit)?.time))
     }
 
-    fn score(&self, survey: Survey) -> Option<Score> {
+    fn score(&self, survey: MeasuredSurvey) -> Option<Score> {
         let answers = self.window(&self.customer.answers, None, |one| one.0.time).iter().rev();
         answers.filter(|(_, answer)| answer.survey == survey).find_map(|(event, answer)| {
             let ((score, scale), class) = (answer.score?, survey.class(answer.tone()?));

@@ -3,7 +3,7 @@
 use acquaint_profile::Timestamp;
 
 use crate::Moment;
-use crate::settings::{Survey, Tone};
+use crate::settings::{MeasuredSurvey, Tone};
 use crate::span::Span;
 
 /// The time for which a recommendation holds.
@@ -40,7 +40,7 @@ impl Moment<'_> {
     /// The time of the recommendation that holds.
     pub(super) fn recommended(&self) -> Option<Timestamp> {
         let answers = self.customer.answers.iter().filter(|(event, answer)| {
-            answer.survey == Survey::Nps
+            answer.survey == MeasuredSurvey::Nps
                 && answer.tone() == Some(Tone::Positive)
                 && self.knows(event.time)
         });

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::settings::{Survey, Tone};
+use crate::settings::{MeasuredSurvey, Tone};
 use crate::span::Span;
 use crate::{Moment, Number};
 
@@ -94,7 +94,7 @@ impl Moment<'_> {
             let reason = Reason::new("sentiment", 10, "sentiment falling");
             reasons.push(reason.inferred_if(self.has_inferred_score(Some(Span::COMPARED))));
         }
-        let surveys = [(Survey::Nps, "NPS detractor"), (Survey::Csat, "low CSAT")];
+        let surveys = [(MeasuredSurvey::Nps, "NPS detractor"), (MeasuredSurvey::Csat, "low CSAT")];
         let negative = surveys.into_iter().find(|(survey, _)| {
             self.score(*survey).is_some_and(|score| score.class == survey.class(Tone::Negative))
         });

@@ -8,7 +8,7 @@ use acquaint_profile::reading::{MatterKind, MatterStep, Role};
 use acquaint_story::{Conversation, Matter, Report};
 
 use crate::customer::{Case, Part};
-use crate::settings::Survey;
+use crate::settings::MeasuredSurvey;
 use crate::span::Span;
 use crate::{Moment, Number};
 
@@ -84,7 +84,7 @@ impl Moment<'_> {
     fn last_detractor(&self, counts: fn(&Report) -> bool) -> Option<Task<'_>> {
         let mut answers = self.window(&self.customer.answers, None, |(event, _)| event.time).iter();
         let (event, answer) = answers.rfind(|(event, one)| {
-            one.survey == Survey::Nps
+            one.survey == MeasuredSurvey::Nps
                 && one.score.is_some()
                 && event.report.as_deref().is_some_and(counts)
         })?;

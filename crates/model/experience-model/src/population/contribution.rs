@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Moment;
 use crate::customer::{Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations, late};
-use crate::settings::{Cause, Scale, Survey};
+use crate::settings::{Cause, MeasuredSurvey, Scale};
 use crate::span::Span;
 use crate::zone::{DAY_MS, HOUR_MS};
 
@@ -26,7 +26,7 @@ pub(super) type Label = u32;
 pub struct Contribution {
     names: Vec<String>,
     /// In the order of their days. Answers and stages are also in the order of time.
-    pub(super) marks: Vec<Mark>,
+    pub(super) marks: Vec<DatedFact>,
     pub(super) last_complaint: Option<Day>,
     pub(super) truncated: bool,
     /// Whether the customer has only ids of browsers and devices.
@@ -35,7 +35,7 @@ pub struct Contribution {
 
 /// A fact with its day and its place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Mark {
+pub(super) struct DatedFact {
     pub(super) day: Day,
     pub(super) fact: Fact,
     pub(super) channel: Label,
@@ -60,9 +60,9 @@ pub(super) enum Fact {
         count: u32,
         has_visit: bool,
     },
-    Answer(Survey, Scale, i32),
+    Answer(MeasuredSurvey, Scale, i32),
     /// An answer whose score is missing or outside its scale.
-    Unscaled(Survey),
+    Unscaled(MeasuredSurvey),
     Asked(Label),
     Answered(Label),
     Sentiment(i32),
@@ -137,7 +137,7 @@ impl Contribution {
         self.names.get((label as usize).checked_sub(1)?).map(String::as_str)
     }
 
-    pub(super) fn between(&self, from: Day, to: Day) -> &[Mark] {
+    pub(super) fn between(&self, from: Day, to: Day) -> &[DatedFact] {
         &self.marks[self.indexes(from, to)]
     }
 
@@ -156,7 +156,7 @@ impl Contribution {
         }
     }
 
-    pub(super) fn mark(&self, index: u32) -> &Mark {
+    pub(super) fn mark(&self, index: u32) -> &DatedFact {
         &self.marks[index as usize]
     }
 }
@@ -214,7 +214,7 @@ impl<'m, 'a> Writer<'m, 'a> {
                 is_topic_inferred: topic.is_some_and(|topic| topic.is_inferred),
                 is_fact_inferred: is_inferred,
             };
-            self.own.marks.push(Mark {
+            self.own.marks.push(DatedFact {
                 day: self.moment.zone().day(time),
                 fact,
                 channel,

@@ -14,8 +14,8 @@ use super::kinds::{
 use crate::Invalid;
 use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
-use crate::settings::Survey::{Ces, Csat, Nps, Review};
-use crate::settings::{Scale, Survey, Tone};
+use crate::settings::MeasuredSurvey::{Ces, Csat, Nps, Review};
+use crate::settings::{MeasuredSurvey, Scale, Tone};
 use crate::zone::DAY_MS;
 
 /// The upper edges of the classes of durations in seconds, and their names.
@@ -221,8 +221,8 @@ impl Measure {
     }
 
     /// The survey whose answers it reads.
-    pub(super) fn survey(self) -> Option<Survey> {
-        Survey::ALL.into_iter().find(|survey| self.name().starts_with(survey.name()))
+    pub(super) fn survey(self) -> Option<MeasuredSurvey> {
+        MeasuredSurvey::ALL.into_iter().find(|survey| self.name().starts_with(survey.name()))
     }
 
     /// Its place in a set of measures.
@@ -271,7 +271,7 @@ fn thousandths(number: impl Into<i128>) -> i128 {
     number.into() * 1_000
 }
 
-fn answer(fact: Fact, wanted: Survey, num: fn(Tone, i32) -> i128) -> Option<Term> {
+fn answer(fact: Fact, wanted: MeasuredSurvey, num: fn(Tone, i32) -> i128) -> Option<Term> {
     let Fact::Answer(survey, scale, score) = fact else { return None };
     let tone = survey.tone(scale, score.into());
     (survey == wanted)
@@ -282,11 +282,11 @@ pub(super) fn promotion(fact: Fact) -> Option<Term> {
     answer(fact, Nps, |tone, _| ONE * (tone as i128 - Tone::Neutral as i128))
 }
 
-fn positive(fact: Fact, survey: Survey) -> Option<Term> {
+fn positive(fact: Fact, survey: MeasuredSurvey) -> Option<Term> {
     answer(fact, survey, |tone, _| ONE * i128::from(tone == Tone::Positive))
 }
 
-fn score(fact: Fact, survey: Survey) -> Option<Term> {
+fn score(fact: Fact, survey: MeasuredSurvey) -> Option<Term> {
     answer(fact, survey, |_, score| thousandths(score))
 }
 

@@ -8,7 +8,7 @@ use std::ops::Range;
 use acquaint_profile::reading::Data;
 use acquaint_profile::{Currency, Day, Timestamp};
 
-use super::contribution::{Fact, Mark};
+use super::contribution::{DatedFact, Fact};
 use super::kinds::STAGE;
 use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
 use crate::journey::SUPPORT;
@@ -203,7 +203,7 @@ impl Question {
 
     /// Whether a customer has data on days of the period that get no group.
     pub(super) fn lacks_days(&self, own: &Contribution) -> bool {
-        let is_early = |mark: &Mark| mark.day < self.first_rolling_day();
+        let is_early = |mark: &DatedFact| mark.day < self.first_rolling_day();
         self.is_rolling(self.by) && own.between(self.from, self.to).first().is_some_and(is_early)
     }
 
@@ -333,7 +333,7 @@ impl<'a> Part<'_, 'a> {
         }
     }
 
-    fn group_of(&self, mark: &Mark) -> Option<Group<'a>> {
+    fn group_of(&self, mark: &DatedFact) -> Option<Group<'a>> {
         let name = |label| self.own.name(label);
         Some(Group::Named(match (self.by?, mark.fact) {
             (By::Channel, _) => name(mark.channel)?.into(),

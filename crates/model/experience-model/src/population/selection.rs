@@ -5,7 +5,7 @@ use serde_json::{Value as Json, json};
 
 use super::measure::{Basis, Term};
 use super::question::Unit;
-use crate::settings::{Survey, Tone};
+use crate::settings::{MeasuredSurvey, Tone};
 use crate::{By, Condition, Contribution, Invalid, Outline, Question, Zone};
 
 /// The customers of a question, or of one of its groups or classes.
@@ -96,7 +96,7 @@ impl Selection {
     fn events(&self) -> Option<(Json, &'static str)> {
         let (measure, class) = (self.question.measure, self.class.as_deref());
         // Reviews have no common name.
-        if let Some(survey) = measure.survey().filter(|survey| *survey != Survey::Review) {
+        if let Some(survey) = measure.survey().filter(|survey| *survey != MeasuredSurvey::Review) {
             let all = [Tone::Negative, Tone::Neutral, Tone::Positive].map(|one| survey.class(one));
             let mut leaf = json!({"did": "Survey Answered"});
             leaf["where"][format!("{}.class", survey.name())] =

@@ -2,7 +2,7 @@
 
 use acquaint_profile::Day;
 
-use super::contribution::{Fact, Mark};
+use super::contribution::{DatedFact, Fact};
 use super::measure::{Basis, FEELING, MONEY, Shape, Term};
 use super::{Selection, Witness};
 use crate::{Contribution, Measure, Number};
@@ -121,7 +121,7 @@ impl Selection {
         orders.terms(own).len()
     }
 
-    fn unit_of(&self, mark: &Mark) -> Option<String> {
+    fn unit_of(&self, mark: &DatedFact) -> Option<String> {
         match mark.fact {
             Fact::Answer(_, scale, _) => Some(scale.to_string()),
             Fact::Order { currency, .. } | Fact::Refund { currency, .. } => {

@@ -7,7 +7,7 @@ use super::contribution::Fact;
 use super::interval::{Interval, Sample};
 use super::measure::{EDGES, FEELING, POINTS, Shape, Term};
 use super::question::{Group, Unit};
-use crate::settings::{Scale, Survey};
+use crate::settings::{MeasuredSurvey, Scale};
 use crate::{By, Contribution, Invalid, Number, Question};
 
 /// The maximum number of groups, over all currencies or scales.
@@ -62,7 +62,7 @@ pub struct Outcome {
 pub struct Sum {
     question: Question,
     unit: Option<Unit>,
-    survey: Option<Survey>,
+    survey: Option<MeasuredSurvey>,
     totals: BTreeMap<Option<Unit>, Cell>,
     groups: Groups,
     customers: u64,
@@ -185,7 +185,8 @@ impl Sum {
         if let Some(wanted) = wanted {
             self.totals.retain(|unit, _| unit.is_none_or(|unit| unit.to_string() == wanted));
         }
-        let standard = (self.survey == Some(Survey::Ces)).then_some(Unit::Scale(Scale::EASE));
+        let standard =
+            (self.survey == Some(MeasuredSurvey::Ces)).then_some(Unit::Scale(Scale::EASE));
         let totals = self.totals.iter();
         let main = totals.min_by_key(|(unit, cell)| (**unit != standard, Reverse(cell.den)));
         let unit = main.and_then(|(unit, _)| *unit);

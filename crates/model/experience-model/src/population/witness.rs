@@ -3,7 +3,7 @@
 use acquaint_profile::Day;
 use acquaint_profile::reading::{MatterKind, Role, Side};
 
-use super::contribution::{Fact, Mark, Writer};
+use super::contribution::{DatedFact, Fact, Writer};
 use crate::customer::Event;
 use crate::{Contribution, Moment};
 
@@ -30,7 +30,7 @@ impl Witness {
         matches!(self.source, Source::Answer | Source::Sentiment)
     }
 
-    pub(super) fn of(own: &Contribution, mark: &Mark) -> Option<Self> {
+    pub(super) fn of(own: &Contribution, mark: &DatedFact) -> Option<Self> {
         let source = match mark.fact {
             Fact::Answer(..) => Source::Answer,
             Fact::Sentiment(_) => Source::Sentiment,

@@ -9,7 +9,7 @@ use acquaint_profile::reading::plain_name;
 use serde_json::Value as Json;
 
 pub(crate) use cause::Cause;
-pub(crate) use survey::{Scale, Survey, Tone};
+pub(crate) use survey::{MeasuredSurvey, Scale, Tone};
 
 use crate::condition::Source;
 use crate::invalid::{Cursor, Invalid};
@@ -32,7 +32,7 @@ pub struct Settings {
     moments_of_truth: BTreeSet<String>,
     /// In the order of [`Cause::ALL`].
     pub(crate) points: Vec<u32>,
-    /// In the order of [`Survey::ALL`].
+    /// In the order of [`MeasuredSurvey::ALL`].
     pub(crate) scales: Vec<Scale>,
     pub(crate) risk_days: Edges,
     pub(crate) rfm: [Edges; 3],
@@ -54,7 +54,7 @@ impl Settings {
         let root = Cursor { json: &json, pointer: String::new() };
         let field = |table, name| root.require(table)?.require(name);
         let points = Cause::ALL.iter().map(|cause| field("friction", cause.name())?.whole(100));
-        let scales = Survey::ALL.iter().map(|survey| {
+        let scales = MeasuredSurvey::ALL.iter().map(|survey| {
             let at = field("scales", survey.name())?;
             let scale = at.json.as_str().and_then(Scale::parse).filter(|one| survey.allows(*one));
             scale.ok_or_else(|| at.expected("a scale such as 1-5; that of nps ends at 10"))

@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 
 /// A kind of survey with a measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum Survey {
+pub(crate) enum MeasuredSurvey {
     Nps,
     Csat,
     Ces,
     Review,
 }
 
-impl Survey {
+impl MeasuredSurvey {
     pub(crate) const ALL: [Self; 4] = [Self::Nps, Self::Csat, Self::Ces, Self::Review];
 
     pub(crate) fn name(self) -> &'static str {
@@ -94,12 +94,12 @@ impl Scale {
     /// The scale of an answer, if its score is within it.
     pub(crate) fn of(
         reading: &Reading<'_>,
-        survey: Survey,
+        survey: MeasuredSurvey,
         score: i32,
         default: Self,
     ) -> Option<Self> {
         let direction = reading.value(&["direction"]).and_then(Value::as_str).unwrap_or_default();
-        let is_effort = survey == Survey::Ces && direction.eq_ignore_ascii_case("effort");
+        let is_effort = survey == MeasuredSurvey::Ces && direction.eq_ignore_ascii_case("effort");
         let scale = match reading.id(&["scale"]) {
             Some(text) => Self::parse(&text).or_else(|| {
                 let min = u8::from(text.len() == 1);
@@ -107,7 +107,9 @@ impl Scale {
             })?,
             None if is_effort => Self::EFFORT,
             // The totals of a profile take any score up to 100.
-            None if score > 1_000 * i32::from(default.max.max(10)) && survey != Survey::Review => {
+            None if score > 1_000 * i32::from(default.max.max(10))
+                && survey != MeasuredSurvey::Review =>
+            {
                 Self::PERCENT
             }
             None => default,

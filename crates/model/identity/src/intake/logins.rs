@@ -31,7 +31,7 @@ pub(super) fn change_days<E>(
     let use_before = row.login_use();
     days.count(&mut row.days);
     if row.login_use() != use_before && !row.shares_no_mailbox {
-        // A new row has no mark yet, and neither has one in the earlier format.
+        // A new row has no mark yet.
         row.shares_no_mailbox = shares_no_mailbox(graph, login)?;
         if !row.shares_no_mailbox {
             invalidate::login_seen(graph, login, work)?;

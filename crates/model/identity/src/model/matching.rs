@@ -1,7 +1,7 @@
 //! Matching keys: the function of an epoch that says which identifiers are equal.
 //!
 //! - Evidence and facts hold canonical values. Vertices follow from them under the rules of an
-//!   epoch. Another version of the function is therefore another epoch, built from the same inputs.
+//!   epoch. Another version of the function therefore needs only the same inputs again.
 //! - The program around this crate provides the function, since it depends on forms of addresses
 //!   and phone numbers. It must be pure: equal values always have the same matching key.
 
@@ -12,6 +12,10 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{EvidenceIdentifier, KeyId, Rank, ValueId};
+
+/// The number of the identity algorithm. Rules files and stored epochs name it, so that a program
+/// with another algorithm refuses them.
+pub const ALGORITHM: u32 = 3;
 
 /// The matching key of an identifier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,6 @@
 //!
 //! - Nothing here reads rows or decides anything. Of the other rooms, only `names` is imported.
 
-mod algorithm;
 mod build_cursor;
 mod contribution;
 mod effects;
@@ -24,7 +23,6 @@ mod tables;
 pub(crate) mod vendor_ids;
 mod view;
 
-pub use algorithm::Algorithm;
 pub use build_cursor::BuildCursor;
 pub use contribution::Contribution;
 pub use effects::{Cause, Effects, ProfileChange};
@@ -37,7 +35,9 @@ pub use ids::{
     Day, FactId, IdentifierId, InvalidId, KeyId, Rank, Source, SourceId, StrandId, ValueId,
 };
 pub use key_pattern::KeyPattern;
-pub use matching::{Matching, MatchingFunction, MatchingKey, MatchingRow, MatchingTable};
+pub use matching::{
+    ALGORITHM, Matching, MatchingFunction, MatchingKey, MatchingRow, MatchingTable,
+};
 pub use placement::{Class, DayRange, OwnershipPeriod, Placement, Scope};
 pub use reader::Reader;
 pub use row_key::{RowKey, RowPrefix, TraitKind};

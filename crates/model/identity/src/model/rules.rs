@@ -9,8 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    Algorithm, Class, KeyPattern, LinkRow, MatchingFunction, Rank, SortedMap, Trust, VertexRow,
-    vendor_ids,
+    Class, KeyPattern, LinkRow, MatchingFunction, Rank, SortedMap, Trust, VertexRow, vendor_ids,
 };
 use crate::names::{Agreement, NameRules, Slip};
 
@@ -83,9 +82,6 @@ pub struct Rules {
     /// The function that gives the matching keys of identifiers.
     #[serde(skip)]
     pub matching: MatchingFunction,
-    /// The version of the algorithm. An epoch stores it with its matching function.
-    #[serde(skip)]
-    pub algorithm: Algorithm,
     /// The rules of people's names.
     pub names: NameRules,
     /// The ratio of days between the first and the second login of a mailbox that makes the first
@@ -142,7 +138,7 @@ impl Rules {
 
     /// Whether a profile says so if this cap is exceeded: that of a person's devices or browsers.
     pub(crate) fn reports_cap(&self, from: Rank, to: Rank) -> bool {
-        !self.algorithm.is_first() && self.names_people(from) && self.is_device(to)
+        self.names_people(from) && self.is_device(to)
     }
 
     /// Whether the vertex exceeds such a cap.
@@ -324,7 +320,7 @@ impl Rules {
 
     /// The typing error that makes one first name of the other.
     pub(crate) fn slip(&self, a: &str, b: &str) -> Option<Slip> {
-        if self.algorithm.is_first() { None } else { self.names.slip(a, b, self.typo_edits_max) }
+        self.names.slip(a, b, self.typo_edits_max)
     }
 
     /// Whether both names are one, so that they corroborate each other.

@@ -1,13 +1,13 @@
 //! The rules of vendor ids: the ids that other systems give their customers.
 //!
 //! - Their rank follows the last namespace of the rules. No rules file and no stored epoch has
-//!   them, so every workspace has the same. A change of them needs a new [`Algorithm`].
+//!   them, so every workspace has the same. A change of them needs a new [`ALGORITHM`].
 //! - A vendor id follows the customer it was seen with, as an asset does. As a person of its own it
 //!   would make a phone number shared as soon as a second system knew the customer.
 //! - Unlike an asset, it joins the people who were seen with it, unless they contradict each other.
 //! - It describes nobody: the ids of many systems make no address a placeholder or a hub.
 //!
-//! [`Algorithm`]: crate::Algorithm
+//! [`ALGORITHM`]: crate::ALGORITHM
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;

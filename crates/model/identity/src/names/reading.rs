@@ -52,12 +52,6 @@ impl NameRules {
         PersonName::of(&first, &last)
     }
 
-    /// Reads a name again, under other lists than those it was read with.
-    #[must_use]
-    pub fn read_again(&self, name: &PersonName) -> Option<PersonName> {
-        self.read(&NameFields { first: Some(name.first()), last: Some(name.last()), full: None })
-    }
-
     /// The words of a field. A comma separates a last name from the first name after it.
     fn comma_order(&self, text: &str) -> Vec<String> {
         if let Some((last, first)) = text.split_once([',', '\u{ff0c}']) {

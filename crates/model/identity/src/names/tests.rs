@@ -317,7 +317,9 @@ proptest! {
     fn reading_is_idempotent(first in any_name(), last in any_name(), full in any_name()) {
         let fields = NameFields { first: Some(&first), last: Some(&last), full: Some(&full) };
         if let Some(name) = NameRules::standard().read(&fields) {
-            prop_assert_eq!(NameRules::standard().read_again(&name), Some(name));
+            let own = NameFields { first: Some(name.first()), last: Some(name.last()), full: None };
+            let again = NameRules::standard().read(&own);
+            prop_assert_eq!(again, Some(name));
         }
     }
 

@@ -163,9 +163,6 @@ fn household_contact<E>(
     strand: &[(Rank, KeyId)],
 ) -> Result<Option<KeyId>, E> {
     let rules = graph.rules;
-    if rules.algorithm.is_first() {
-        return Ok(None);
-    }
     for (_, vertex) in strand.iter().filter(|(rank, _)| rules.is_contact(*rank)) {
         if graph.vertex(*vertex)?.is_some_and(|row| has_no_owner(row, rules) && !row.is_blocked()) {
             return Ok(Some(*vertex));

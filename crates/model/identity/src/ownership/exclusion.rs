@@ -18,7 +18,7 @@ pub(crate) fn classify<E>(
 ) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(asset)? else { return Ok(()) };
-    if rules.algorithm.is_first() || rules.names_people(row.rank) {
+    if rules.names_people(row.rank) {
         return Ok(());
     }
     let only_excludes = !row.facts.is_empty() && exclusions(graph, &row)?.len() == row.facts.len();
@@ -52,7 +52,7 @@ pub(crate) fn profile_changed<E>(
     work: &mut Worklist,
 ) -> Result<(), E> {
     let rules = graph.rules;
-    if !rules.algorithm.is_first() && rules.names_people(person.rank) {
+    if rules.names_people(person.rank) {
         for (_, (asset, rank)) in exclusions(graph, person)? {
             work.add(Stage::ownership(rules.namespace(rank).layer), asset);
         }

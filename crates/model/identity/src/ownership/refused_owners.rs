@@ -28,9 +28,7 @@ pub(super) fn reason<E>(
         return Ok(None);
     }
     if has_no_owner(row, rules) {
-        return Ok(
-            (!rules.algorithm.is_first() && !row.is_blocked()).then_some(Reason::SharedMailbox)
-        );
+        return Ok((!row.is_blocked()).then_some(Reason::SharedMailbox));
     }
     let is_another = |owner: &String| rules.is_another(owner, names.iter().map(|(name, _)| name));
     let owner = owner_name(graph, mailbox, row)?.filter(is_another);
@@ -39,9 +37,6 @@ pub(super) fn reason<E>(
 
 /// Replaces the stored refusals of an asset that forms a profile.
 pub(super) fn write<E>(graph: &mut Graph<'_, E>, asset: KeyId, new: &Refusals) -> Result<(), E> {
-    if graph.rules.algorithm.is_first() {
-        return Ok(());
-    }
     let old = stored(graph, asset, usize::MAX)?;
     for mailbox in old.keys().chain(new.keys().filter(|mailbox| !old.contains_key(mailbox))) {
         if old.get(mailbox) != new.get(mailbox) {

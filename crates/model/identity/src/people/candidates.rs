@@ -109,9 +109,6 @@ pub(crate) fn count_candidate<E>(
 /// Whether the candidate between two vertices is that of an asset and a refused owner.
 pub(crate) fn is_refused_owner<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<bool, E> {
     let rules = graph.rules;
-    if rules.algorithm.is_first() {
-        return Ok(false);
-    }
     let a = graph.vertex(a)?.map(|row| rules.is_person(row));
     let b = graph.vertex(b)?.map(|row| rules.is_person(row));
     Ok(a.zip(b).is_some_and(|(a, b)| a != b))

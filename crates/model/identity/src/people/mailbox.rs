@@ -7,9 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::model::{
-    Algorithm, Class, Day, KeyId, LinkRow, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow,
-};
+use crate::model::{Class, Day, KeyId, LinkRow, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow};
 use crate::ownership::membership::{has_no_owner, sync_member_rows};
 use crate::people::traits::{
     WeightedValue, has_too_many, is_none_dominant, names_and_dates, owner_name, people,
@@ -235,7 +233,7 @@ fn by_logins<E>(
 /// The logins that could be either of two people at the mailbox: they lack the name, or the birth
 /// date, by which the two differ.
 fn doubtful(logins: &[Login], of_mailbox: &[WeightedValue], rules: &Rules) -> BTreeSet<KeyId> {
-    if rules.algorithm < Algorithm::Third || logins.len() < 2 {
+    if logins.len() < 2 {
         return BTreeSet::new();
     }
     let most = of_mailbox.iter().map(|(_, days)| *days).max().unwrap_or(0);

@@ -7,9 +7,9 @@
 //! ```
 //!
 //! - It is a pure function of the region.
-//! - From algorithm 3 on, a must-link of two people joins their *groups* and leaves their
-//!   *components* apart. The predicates compare components, so the fact causes no refusal, and the
-//!   profile has all that was joined to either of them.
+//! - A must-link of two people joins their *groups* and leaves their *components* apart. The
+//!   predicates compare components, so the fact causes no refusal, and the profile has all that was
+//!   joined to either of them.
 //! - Vertex ids are keyed hashes, so that the order by id is a fair and unpredictable tie-break.
 //!
 //! # Why a region is enough
@@ -23,9 +23,7 @@
 use std::cmp::Reverse;
 
 use crate::model::vendor_ids::VENDOR_PAIR_LAYER;
-use crate::model::{
-    Algorithm, Class, Fact, FactId, LinkRule, Reason, Rules, Statement, Trust, VertexRow,
-};
+use crate::model::{Class, Fact, FactId, LinkRule, Reason, Rules, Statement, Trust, VertexRow};
 use crate::people::component::{Component, MergeAttempt};
 use crate::people::region::{Bond, Edge, Region, Vertex};
 
@@ -174,7 +172,7 @@ impl PartitionBuilder<'_> {
     fn keeps_components(&self, a: usize, b: usize) -> bool {
         let is_person =
             |index: usize| self.rules.names_people(self.region.vertices[index].row.rank);
-        self.rules.algorithm >= Algorithm::Third && is_person(a) && is_person(b)
+        is_person(a) && is_person(b)
     }
 
     /// Accepts or refuses every edge, the strongest first.

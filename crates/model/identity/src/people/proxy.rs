@@ -36,10 +36,7 @@ const CONTACTS_MAX: u32 = 32;
 
 /// Whether a login has a name or birth date, and several contacts in one namespace.
 fn may_act_for_others(row: &VertexRow, rules: &Rules) -> bool {
-    !rules.algorithm.is_first()
-        && row.traits > 0
-        && !has_too_many(row)
-        && (2..=CONTACTS_MAX).contains(&contacts(row, rules))
+    row.traits > 0 && !has_too_many(row) && (2..=CONTACTS_MAX).contains(&contacts(row, rules))
 }
 
 /// The highest number of contacts in one namespace.
@@ -58,7 +55,7 @@ pub(crate) fn evidence_changed<E>(
     let rules = graph.rules;
     let both = old.zip(new);
     // The days of a login alone say nothing here.
-    if rules.algorithm.is_first() || both.is_some() && vertices.len() == 1 {
+    if both.is_some() && vertices.len() == 1 {
         return Ok(());
     }
     let has_same_traits = both.is_some_and(|(old, new)| {
@@ -95,7 +92,7 @@ pub(crate) fn contacts_changed<E>(
                 && row.traits > 0
                 && contacts(row, rules) <= CONTACTS_MAX + 1
     };
-    if !rules.algorithm.is_first() && graph.vertex(login)?.is_some_and(may_change) {
+    if graph.vertex(login)?.is_some_and(may_change) {
         work.add(Stage::STAFF, login);
     }
     Ok(())

@@ -137,7 +137,7 @@ fn sharers<E>(
             }
         }
     }
-    if graph.rules.is_mailbox(row.rank) && !graph.rules.algorithm.is_first() {
+    if graph.rules.is_mailbox(row.rank) {
         // People who gave the mailbox with their name, and have nothing but a browser.
         let refused = refused_owners::stored(graph, vertex, SHARERS_SHOWN_MAX + 1)?;
         more |= usize::try_from(row.candidates).is_ok_and(|all| all > SHARERS_SHOWN_MAX + 1);

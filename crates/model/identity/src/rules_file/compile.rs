@@ -7,10 +7,14 @@ use super::by_kind::Kind;
 use super::error::InvalidKey;
 use super::names;
 use super::sections::{KindSection, RulesFile};
-use crate::model::{Algorithm, KeyPattern, MatchingFunction, NamespaceRule, Rules, Sharing};
+use crate::model::{ALGORITHM, KeyPattern, MatchingFunction, NamespaceRule, Rules, Sharing};
 
 /// Compiles a file for namespaces given as (name, exclusive), the strongest first.
 pub(super) fn compile(file: &RulesFile, namespaces: &[(&str, bool)]) -> Result<Rules, InvalidKey> {
+    if file.algorithm != ALGORITHM {
+        let message = format!("unknown algorithm: expected {ALGORITHM}, or remove this line");
+        return Err(InvalidKey::at("algorithm".to_owned(), message));
+    }
     check_tiers(file)?;
     check_limits(file)?;
     for kind in Kind::ALL {
@@ -24,7 +28,6 @@ pub(super) fn compile(file: &RulesFile, namespaces: &[(&str, bool)]) -> Result<R
     Ok(Rules {
         namespaces: rules,
         matching: MatchingFunction::default(),
-        algorithm: Algorithm::of(file.algorithm.0).unwrap_or_default(),
         names: names::compile(file)?,
         mailbox_dominance: file.ratios.mailbox_dominance.0,
         owner_dominance: file.ratios.owner_dominance.0,

@@ -60,7 +60,6 @@ fn values(rules: &Rules) -> Values {
         namespaces,
         // It has no key in a rules file.
         matching: _,
-        algorithm,
         names,
         mailbox_dominance,
         owner_dominance,
@@ -75,7 +74,6 @@ fn values(rules: &Rules) -> Values {
         work_max,
     } = rules;
     let numbers = [
-        ("algorithm", &algorithm.number()),
         ("ratios.mailbox_dominance", mailbox_dominance),
         ("ratios.owner_dominance", owner_dominance),
         ("thresholds.handed_on_days_min", handed_on_days_min),
@@ -202,16 +200,12 @@ mod tests {
     }
 
     #[test]
-    fn the_first_algorithm_has_its_own_caps() {
-        check(
-            "algorithm = 1",
-            &[
-                "algorithm: 3 → 1",
-                "email.neighbours_max.anonymous_id: 1000 → 500",
-                "user_id.neighbours_max.anonymous_id: 1000 → 500",
-            ],
-        );
-        assert!(Rules::parse("algorithm = 4", &NAMESPACES).is_err());
+    fn a_file_can_name_only_the_one_algorithm() {
+        check("algorithm = 3", &[]);
+        for other in ["algorithm = 2", "algorithm = 4"] {
+            let error = Rules::parse(other, &NAMESPACES).unwrap_err().to_string();
+            assert!(error.contains("expected 3, or remove this line"), "{error}");
+        }
     }
 
     #[test]

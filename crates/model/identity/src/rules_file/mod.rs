@@ -25,7 +25,7 @@ use std::sync::LazyLock;
 
 use toml::{Table, Value};
 
-use crate::model::{Algorithm, Rules};
+use crate::model::Rules;
 use crate::names::NameRules;
 use error::InvalidKey;
 use sections::RulesFile;
@@ -44,24 +44,6 @@ static STANDARD: LazyLock<Table> =
 
 static STANDARD_NAMES: LazyLock<NameRules> =
     LazyLock::new(|| Rules::standard(&[("user_id", true)]).names);
-
-/// The standard values that differ with `algorithm = 1`.
-static FIRST_STANDARD: LazyLock<Table> = LazyLock::new(|| {
-    toml::toml! {
-        kinds.account.neighbours_max.browser = 500
-        kinds.mailbox.neighbours_max.browser = 500
-        kinds.social.neighbours_max.browser = 500
-    }
-});
-
-/// The keys that release 25b63bb named differently: section, earlier name, present name.
-const RENAMED: [(&str, &str, &str); 5] = [
-    ("own_namespaces", "before_things", "before_assets"),
-    ("own_namespaces", "after_things", "after_assets"),
-    ("thresholds", "operator_foreign_min", "staff_foreign_min"),
-    ("limits", "profile_nodes_max", "profile_vertices_max"),
-    ("limits", "region_nodes_max", "region_vertices_max"),
-];
 
 impl NameRules {
     /// The rules of names in the standard rules.
@@ -85,39 +67,14 @@ impl Rules {
     /// If the file is not valid TOML, or contains an unknown key or an invalid value. The error has
     /// the key, and the line if the file contains it.
     pub fn parse(text: &str, namespaces: &[(&str, bool)]) -> Result<Self, RulesError> {
-        Self::parse_for(None, text, namespaces)
-    }
-
-    /// The same for one algorithm, whichever the file names.
-    ///
-    /// # Errors
-    /// As for [`parse`](Self::parse).
-    pub fn parse_as(
-        algorithm: Algorithm,
-        text: &str,
-        namespaces: &[(&str, bool)],
-    ) -> Result<Self, RulesError> {
-        Self::parse_for(Some(algorithm), text, namespaces)
-    }
-
-    fn parse_for(
-        algorithm: Option<Algorithm>,
-        text: &str,
-        namespaces: &[(&str, bool)],
-    ) -> Result<Self, RulesError> {
         if text.len() > RULES_BYTES_MAX {
             let message = format!("the rules file exceeds the limit of {RULES_BYTES_MAX} bytes");
             return Err(RulesError::whole(message));
         }
-        let mut given: Table =
+        let given: Table =
             toml::from_str(text).map_err(|error| RulesError::syntax(text, &error))?;
-        rename_keys(&mut given).map_err(|error| error.in_text(text))?;
         let known = known_namespaces(&given, namespaces);
         let mut whole = STANDARD.clone();
-        given.extend(algorithm.map(|one| ("algorithm".to_owned(), one.number().into())));
-        if given.get("algorithm") == Some(&Algorithm::First.number().into()) {
-            lay_over(&mut whole, FIRST_STANDARD.clone());
-        }
         lay_over(&mut whole, given);
         let file: Result<RulesFile, _> = serde_path_to_error::deserialize(whole);
         let compiled = match file {
@@ -150,19 +107,6 @@ fn known_namespaces(given: &Table, namespaces: &[(&str, bool)]) -> Result<(), In
             let all: Vec<&str> = namespaces.iter().map(|(name, _)| *name).collect();
             let message = format!("unknown namespace: expected {}", all.join(", "));
             return Err(InvalidKey::at(format!("namespaces.{name}"), message));
-        }
-    }
-    Ok(())
-}
-
-fn rename_keys(given: &mut Table) -> Result<(), InvalidKey> {
-    for (section, earlier, present) in RENAMED {
-        if let Some(Value::Table(keys)) = given.get_mut(section)
-            && let Some(value) = keys.remove(earlier)
-            && keys.insert(present.to_owned(), value).is_some()
-        {
-            let message = format!("the earlier name of `{present}`: set only one of them");
-            return Err(InvalidKey::at(format!("{section}.{earlier}"), message));
         }
     }
     Ok(())

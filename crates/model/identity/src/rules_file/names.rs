@@ -91,12 +91,10 @@ fn nicknames(file: &RulesFile) -> Result<Vec<BTreeSet<String>>, InvalidKey> {
 fn nickname(text: &str) -> Result<String, String> {
     let name = NameRules::spelled(text);
     let is_word = !name.is_empty() && !name.contains(' ');
-    // Release 25b63bb accepted any text in lower case. Several words match no first name.
-    let was_valid = !text.is_empty() && text.trim().to_lowercase() == text;
-    if !(is_word || was_valid) || text.len() > NICKNAME_BYTES_MAX {
+    if !is_word || text.len() > NICKNAME_BYTES_MAX {
         return Err(format!(
             "invalid name `{text}`: expected one word of at most {NICKNAME_BYTES_MAX} bytes"
         ));
     }
-    Ok(if is_word { name } else { text.to_owned() })
+    Ok(name)
 }

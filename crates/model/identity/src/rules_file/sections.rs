@@ -9,13 +9,13 @@ use super::bounds::{
     REGION_MAX, TIER_MAX, WORK_MAX, WORK_MIN, Within,
 };
 use super::by_kind::{ByKind, Kind};
-use crate::model::{Algorithm, Sharing};
+use crate::model::Sharing;
 
 /// A complete file: the standard one with another laid over it.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RulesFile {
-    pub(super) algorithm: Within<1, { Algorithm::NEWEST.number() }>,
+    pub(super) algorithm: u32,
     pub(super) namespaces: BTreeMap<String, Kind>,
     pub(super) own_namespaces: OwnNamespaces,
     pub(super) placeholders: Placeholders,

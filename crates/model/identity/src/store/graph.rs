@@ -472,14 +472,9 @@ impl<'a, E> Graph<'a, E> {
         Ok(row!(self.get(&RowKey::Fact { fact })?, Fact))
     }
 
-    /// The days of a login. Earlier programs stored them as a trait.
+    /// The days of a login.
     pub(crate) fn login(&self, vertex: KeyId) -> Result<Option<Arc<LoginRow>>, E> {
-        Ok(match self.get(&RowKey::login(vertex))? {
-            Some(RowValue::Trait(row)) => {
-                Some(Arc::new(LoginRow { days: row.days.clone(), shares_no_mailbox: false }))
-            }
-            value => row!(value, Login),
-        })
+        Ok(row!(self.get(&RowKey::login(vertex))?, Login))
     }
 
     pub(crate) fn trait_row(

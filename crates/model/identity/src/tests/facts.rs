@@ -1,7 +1,7 @@
 //! Operator facts overrule evidence, and the later fact wins.
 
 use crate::tests::{World, fact, from_scratch, must, never, rules, seen, vertex};
-use crate::{Algorithm, Explanation, LinkRule, Reason, Refusal, Rules};
+use crate::{Explanation, LinkRule, Reason, Refusal};
 
 #[test]
 fn never_link_splits_and_undo_joins_again() {
@@ -40,8 +40,6 @@ fn must_link_joins_whole_profiles_unless_a_never_link_parts_them() {
     let facts = [fact(1, 10, must("u1", "e2")), fact(2, 5, never("u1", "u2"))];
     assert_eq!(from_scratch(&rules(), &evidence, &facts[..1]).profiles(), "u1 u2 e1 e2");
     assert_eq!(from_scratch(&rules(), &evidence, &facts).profiles(), "u1 e1 e2 | u2");
-    let second = Rules { algorithm: Algorithm::Second, ..rules() };
-    assert_eq!(from_scratch(&second, &evidence, &facts[..1]).profiles(), "u1 e1 e2 | u2");
 }
 
 #[test]

@@ -5,11 +5,8 @@ use std::cell::RefCell;
 use std::convert::Infallible;
 
 use crate::intake::logins::OWN_MAILBOXES_MAX;
-use crate::tests::{World, difference, from_scratch, named, rules, seen, trusted, vertex};
-use crate::{
-    Algorithm, Effects, Evidence, Memory, Reader, Resolver, RowKey, RowPrefix, RowValue, Rules,
-    TraitRow, Trust,
-};
+use crate::tests::{World, from_scratch, named, rules, seen, trusted};
+use crate::{Evidence, Memory, Reader, Resolver, RowKey, RowPrefix, RowValue, Trust};
 
 /// A reader that records the table of each read.
 struct Recording<'a> {
@@ -135,37 +132,4 @@ fn a_login_with_many_mailboxes_has_no_mark() {
     assert_ne!(reads(&world, &new_day), NEW_DAY);
     world.retract(&evidence[0]);
     assert_eq!(reads(&world, &new_day), NEW_DAY);
-}
-
-#[test]
-fn days_in_the_earlier_format_count_and_are_converted() {
-    let evidence = [stated("u1 e1", &[1, 2]), stated("u2 e1", &[5, 6]), stated("u3 e3", &[1])];
-    let [mut earlier, mut present] = [(); 2].map(|()| from_scratch(&rules(), &evidence, &[]));
-    for key in ["u1", "u2", "u3"].map(|login| RowKey::login(vertex(login))) {
-        let Ok(Some(RowValue::Login(row))) = earlier.memory.get(&key) else { panic!("{key:?}") };
-        let row = TraitRow { value: String::new(), days: row.days.clone() };
-        let writes = vec![(key, Some(row.into()))];
-        earlier.memory.apply(Effects { writes, ..Effects::default() });
-    }
-    for world in [&mut earlier, &mut present] {
-        world.observe(&[stated("u2", &[7]), stated("u3", &[7])]);
-        assert_eq!(world.profiles(), "u1 u2 e1 | u3 e3");
-        // The first login is still in use, so the second one is not its successor.
-        world.observe(&[stated("u1", &[9])]);
-        assert_eq!(world.profiles(), "e1 | u1 | u2 | u3 e3");
-    }
-    assert_eq!(difference(&earlier, &present), None);
-}
-
-#[test]
-fn an_ordinary_customer_costs_the_same_in_both_algorithms() {
-    let first = Rules { algorithm: Algorithm::First, ..rules() };
-    let (mut first, mut second) = (World::new(first), World::new(rules()));
-    let strands = ["a1", "u1 e1 a1", "u1 a1", "u1 a1", "u1 e1 p1 a2", "e1 a3", "u1 d1", "p1 l1"];
-    for (day, strand) in (1..).zip([strands, strands].concat()) {
-        let evidence = stated(strand, &[day]);
-        let evidence = [if strand.contains('e') { named("ada", evidence) } else { evidence }];
-        assert_eq!(reads(&first, &evidence), reads(&second, &evidence), "{strand}");
-        assert_eq!(first.observe(&evidence).writes.len(), second.observe(&evidence).writes.len());
-    }
 }

@@ -422,9 +422,7 @@ pub(crate) fn eligibility_changed<E>(
     work.add(Stage::CO_OCCURRENCE, vertex);
     work.add(Stage::ALL_ASSETS, vertex);
     // Its scope stays the same if its strands were attributed separately for another reason.
-    if !graph.rules.algorithm.is_first()
-        && graph.vertex(vertex)?.is_some_and(|row| row.attributed_strands > 0)
-    {
+    if graph.vertex(vertex)?.is_some_and(|row| row.attributed_strands > 0) {
         work.add(Stage::STRANDS, vertex);
     }
     let Some(rank) = graph.vertex(vertex)?.map(|row| row.rank) else {

@@ -5,7 +5,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::record;
-use crate::{Field, Level, People, Record, Survey};
+use crate::{Field, Level, People, PopulationScan, Record};
 
 /// Couples in one city. Every fifth is followed by a duplicate whose street has a typing error.
 fn population() -> (Vec<Record>, Vec<[u32; 2]>) {
@@ -30,7 +30,7 @@ fn population() -> (Vec<Record>, Vec<[u32; 2]>) {
 #[test]
 fn duplicates_are_told_from_couples_by_estimated_weights() {
     let ((records, duplicates), names) = (population(), NameRules::standard());
-    let Survey { model, pairs, .. } = Survey::of(&Vec::from_iter(&records), names);
+    let PopulationScan { model, pairs, .. } = PopulationScan::of(&Vec::from_iter(&records), names);
     let mut found: Vec<_> = pairs.iter().map(|pair| pair.records).collect();
     found.sort_unstable();
     assert_eq!(found, duplicates);
@@ -63,7 +63,7 @@ fn duplicates_are_told_from_couples_by_estimated_weights() {
 fn equal_records_cost_no_square() {
     let one = record("name=Ada Holt;dob=1984-05-06;street=1 Elm St");
     for count in [0, 1, 2, 30] {
-        let survey = Survey::of(&vec![&one; count], NameRules::standard());
+        let survey = PopulationScan::of(&vec![&one; count], NameRules::standard());
         assert!(survey.compared <= 5 * count && survey.pairs.is_empty() == (count < 2), "{count}");
     }
 }

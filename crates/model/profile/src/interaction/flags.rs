@@ -1,4 +1,4 @@
-//! Flags that ingest sets on unusual messages, and the version of the function for their rollups.
+//! Flags that ingest sets on unusual messages.
 
 use std::fmt;
 use std::ops::{BitOr, BitOrAssign};
@@ -6,19 +6,10 @@ use std::ops::{BitOr, BitOrAssign};
 use serde::{Deserialize, Serialize};
 
 /// A set of flags. The bits are frozen.
-///
-/// Bits 16 to 30 are a number: the version of the function from the interaction to its rollup. Like
-/// [`Flags::ORDER_SOURCE`], it decides what the interaction adds to a profile, and every replica
-/// has to decide the same.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct Flags(pub u32);
-
-/// The first bit of the version.
-const VERSION_SHIFT: u32 = 16;
-/// The bits of the version.
-const VERSION_BITS: u32 = 0x7fff << VERSION_SHIFT;
 
 impl Flags {
     /// No flag.
@@ -79,19 +70,6 @@ impl Flags {
         (Flags::BY_ID, "by_id"),
         (Flags::OPT_OUT_REVOKED, "opt_out_revoked"),
     ];
-
-    /// The version of the function from the interaction to its rollup, from 1.
-    pub fn rollup_version(self) -> u16 {
-        // The stored number is one less, so that version 1 needs no space.
-        ((self.0 & VERSION_BITS) >> VERSION_SHIFT) as u16 + 1
-    }
-
-    /// The same flags with another version. 0 counts as 1.
-    #[must_use]
-    pub fn with_rollup_version(self, version: u16) -> Self {
-        let number = u32::from(version.saturating_sub(1)) << VERSION_SHIFT;
-        Flags(self.0 & !VERSION_BITS | number & VERSION_BITS)
-    }
 
     /// Whether all flags of `other` are set.
     pub fn contains(self, other: Flags) -> bool {

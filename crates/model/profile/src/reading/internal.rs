@@ -1,6 +1,6 @@
 //! Internal data: what staff write for each other, and their judgements of a customer.
 //!
-//! - No replica stores a result of these rules, so they can change without an edition.
+//! - No replica stores a result of these rules, so they can change in any release.
 //! - They withhold too much rather than too little. `docs/reference/agents.md` lists them.
 
 use super::{Aliases, MatterKind, MatterStep, Reading, Role, Side, plain_name};

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Replicas store these three results, so they are frozen (`story/tests/roles.rs`). A change needs
-//! a new [`Edition`] and command version, with a sweep over the stored interactions.
+//! a new store format, whose conversion reads the stored interactions again.
 
 mod aliases;
 mod data;
@@ -38,17 +38,6 @@ pub use side::{SIDES, Side};
 pub use text::readable;
 
 use crate::{Inference, Interaction, Trust, Value};
-
-/// A version of the rules by which interactions are read.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Edition {
-    /// The rules of command versions 3 to 6.
-    #[default]
-    First,
-    /// It adds recurring payments, credit notes and the status of an order. A server's `identify`
-    /// and a bill are no visits.
-    Second,
-}
 
 /// A part of the index of notable interactions. Each has its own limits, so that many of one kind
 /// hide none of another.
@@ -94,17 +83,11 @@ pub struct Reading<'a> {
     pub properties: Vec<Property<'a>>,
     /// The role.
     pub role: Role,
-    pub(crate) edition: Edition,
 }
 
 impl<'a> Reading<'a> {
-    /// Reads an interaction by the newest rules.
+    /// Reads an interaction.
     pub fn of(interaction: &'a Interaction, aliases: &'a Aliases) -> Self {
-        Self::by(Edition::Second, interaction, aliases)
-    }
-
-    /// Reads an interaction by the rules of an edition.
-    pub fn by(edition: Edition, interaction: &'a Interaction, aliases: &'a Aliases) -> Self {
         let event = interaction.tracked_event();
         let properties = interaction.properties.iter().filter(|(_, value)| match value {
             Value::Null => false,
@@ -115,7 +98,7 @@ impl<'a> Reading<'a> {
             .map(|(given, value)| Property { name: aliases.property(given), given, value })
             .collect();
         let event = aliases.event(event.unwrap_or_default());
-        let mut reading = Self { interaction, event, properties, role: Role::Routine, edition };
+        let mut reading = Self { interaction, event, properties, role: Role::Routine };
         reading.role = role::of(&reading);
         reading
     }

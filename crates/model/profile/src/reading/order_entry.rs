@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::payment::INVOICE_IDS;
-use super::{Edition, OrderStep, Reading, Role, id_of};
+use super::{OrderStep, Reading, Role, id_of};
 use crate::value::Amount;
 use crate::{Currency, Money, Timestamp, Value};
 
@@ -104,11 +104,8 @@ impl Reading<'_> {
     }
 
     fn complete_refund(&self, entry: &mut OrderEntry) {
-        let ids: &[&str] = match self.edition {
-            Edition::First => &["refund_id"],
-            Edition::Second => &["refund_id", "credit_note_id", "credit_note_number"],
-        };
-        entry.refund = self.id(ids).map(|id| hash(&id));
+        entry.refund =
+            self.id(&["refund_id", "credit_note_id", "credit_note_number"]).map(|id| hash(&id));
         if let Some(amount) = &mut entry.amount {
             // Some senders write the refunded amount as a negative number.
             amount.0 = amount.0.abs();

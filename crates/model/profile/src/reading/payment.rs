@@ -1,6 +1,6 @@
-//! The rules of the second edition for money: recurring payments, credit notes and statuses.
+//! The rules for money: recurring payments, credit notes and statuses.
 
-use super::{AMOUNTS, Edition, ORDER_IDS, OrderStep, Reading, Role, plain_name};
+use super::{AMOUNTS, ORDER_IDS, OrderStep, Reading, Role, plain_name};
 use crate::Value;
 
 /// Properties with the id of one payment.
@@ -11,7 +11,7 @@ const JOINING_IDS: &[&str] =
     &["order_id", "order_number", "order_no", "invoice_id", "invoice_number", "subscription_id"];
 const RENEWAL_FLAGS: &[&str] = &["renewal", "is_renewal", "recurring", "is_recurring"];
 
-/// The step of an event that the first edition does not know as one of an order.
+/// The step of an event that is named after an invoice, a renewal or a payment.
 pub(super) fn named_step(event: &str) -> Option<OrderStep> {
     Some(match event {
         "invoice_paid" | "invoice_payment_succeeded" => OrderStep::Billed,
@@ -25,13 +25,13 @@ pub(super) fn named_step(event: &str) -> Option<OrderStep> {
     })
 }
 
-/// The role of an interaction that has the role `first` in the first edition.
-pub(super) fn role(reading: &Reading<'_>, first: Role) -> Role {
+/// The role of an interaction by the rules for money. Without them, it has the role `general`.
+pub(super) fn role(reading: &Reading<'_>, general: Role) -> Role {
     // An agent's statement is about an order, and is none.
     let role = match named_step(&reading.event).filter(|_| !reading.is_statement()) {
-        Some(OrderStep::Paid | OrderStep::Unpaid) if reading.id(ORDER_IDS).is_none() => first,
+        Some(OrderStep::Paid | OrderStep::Unpaid) if reading.id(ORDER_IDS).is_none() => general,
         Some(step) => Role::Order(step.plain()),
-        None => first,
+        None => general,
     };
     let is_credit = role == Role::Order(OrderStep::Placed)
         && reading.amount(AMOUNTS).is_some_and(|amount| amount.money.0 < 0);
@@ -54,11 +54,7 @@ fn step_of_status(status: &str) -> Option<OrderStep> {
 impl Reading<'_> {
     /// The properties with the id of its order, best first.
     pub fn order_ids(&self) -> &'static [&'static str] {
-        match self.edition {
-            Edition::First => ORDER_IDS,
-            Edition::Second if self.is_collected() => JOINING_IDS,
-            Edition::Second => &JOINING_IDS[..JOINING_IDS.len() - 1],
-        }
+        if self.is_collected() { JOINING_IDS } else { &JOINING_IDS[..JOINING_IDS.len() - 1] }
     }
 
     /// Whether it is a payment that the business collects without an act of the customer.
@@ -70,7 +66,6 @@ impl Reading<'_> {
     /// The step in the ledger of a message that places an order.
     pub(super) fn placement(&self) -> OrderStep {
         match named_step(&self.event) {
-            _ if self.edition == Edition::First => OrderStep::Placed,
             _ if self.id(&["subscription_id"]).is_some() => OrderStep::Renewed,
             Some(step) => step,
             None if self.is_collected() => OrderStep::Renewed,
@@ -81,7 +76,7 @@ impl Reading<'_> {
     /// The further step that the status of a placed or updated order reports.
     pub(super) fn status_step(&self) -> Option<OrderStep> {
         use OrderStep::{Paid, Placed, Unpaid, Updated, Void};
-        if self.edition == Edition::First || !matches!(self.role, Role::Order(Placed | Updated)) {
+        if !matches!(self.role, Role::Order(Placed | Updated)) {
             return None;
         }
         let stated = |names| step_of_status(&plain_name(self.value(names)?.as_str()?));

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Edition, ORDER_IDS, Reading, Shelf, payment, plain_name};
+use super::{ORDER_IDS, Reading, Shelf, payment, plain_name};
 use crate::{FactEvent, Value};
 
 /// Properties with the id of a conversation.
@@ -260,11 +260,7 @@ impl MatterKind {
 }
 
 pub(super) fn of(reading: &Reading<'_>) -> Role {
-    let first = in_first_edition(reading);
-    if reading.edition == Edition::First {
-        return first;
-    }
-    match payment::role(reading, first) {
+    match payment::role(reading, general_role(reading)) {
         Role::Routine if reading.is_complaint() || reading.is_cancellation() => Role::Event,
         role => role,
     }
@@ -294,7 +290,7 @@ impl Reading<'_> {
     }
 }
 
-fn in_first_edition(reading: &Reading<'_>) -> Role {
+fn general_role(reading: &Reading<'_>) -> Role {
     let has = |names| reading.value(names).is_some_and(|value| *value != Value::Bool(false));
     match FactEvent::of(&reading.event) {
         Some(FactEvent::SurveyAnswered) => return Role::Answer,

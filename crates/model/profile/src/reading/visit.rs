@@ -1,12 +1,12 @@
 //! Visits: the acts of a customer, as opposed to those of the business.
 
-use super::{Edition, MatterKind, MatterStep, OrderStep, Reading, Role, Side};
+use super::{MatterKind, MatterStep, OrderStep, Reading, Role, Side};
 use crate::{FactEvent, Kind, MessageId};
 
 /// Things that the business sends.
 const MAILINGS: &[&str] =
     &["email", "sms", "push", "notification", "survey", "newsletter", "invoice"];
-/// Those that the second edition adds.
+/// Further things that it sends.
 const NOTICES: &[&str] =
     &["reminder", "campaign", "offer", "coupon", "letter", "mailing", "notice", "confirmation"];
 /// The verbs of sending them.
@@ -48,7 +48,7 @@ impl Reading<'_> {
         if self.is_statement() || self.is_step_of_business() {
             return false;
         }
-        self.edition == Edition::First || !(self.is_record() || self.is_sent_or_billed())
+        !(self.is_record() || self.is_sent_or_billed())
     }
 
     fn is_step_of_business(&self) -> bool {

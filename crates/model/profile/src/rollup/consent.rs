@@ -44,14 +44,6 @@ impl Consent {
         }
     }
 
-    /// The same consent without a doubt about its time.
-    pub(super) fn certain(self) -> Self {
-        match self {
-            Self::Doubtful(expires) => expires.map_or(Self::Granted, Self::GrantedUntil),
-            certain => certain,
-        }
-    }
-
     fn is_certain(self) -> bool {
         !matches!(self, Self::Doubtful(_))
     }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Consent, Entry, FACT_BYTES_MAX, FACT_NAME_BYTES_MAX, FactNotTaken, Latest, Origin, Preference,
-    PreferenceKey, Purchases, Rollup, Scores, StatementKey, Survey, Tally,
+    PreferenceKey, Purchases, Rollup, Scores, StatementKey, SurveyType, Tally,
 };
 use crate::interaction::FactEvent;
 use crate::value::{Amount, map_size_bytes};
@@ -252,7 +252,7 @@ impl<'a> Facts<'a> {
     }
 
     fn survey(&mut self) {
-        let Some(survey) = text(self.property("survey")).and_then(Survey::parse) else {
+        let Some(survey) = text(self.property("survey")).and_then(SurveyType::parse) else {
             return self.refuse("survey", "nps, csat or ces");
         };
         let range = Thousandths(0)..=survey.score_max();
@@ -262,7 +262,7 @@ impl<'a> Facts<'a> {
                 let answer = Scores::one(self.entry(score));
                 self.rollup.surveys.add(survey, &answer);
             }
-            None if survey == Survey::Nps => self.refuse("score", "a number from 0 to 10"),
+            None if survey == SurveyType::Nps => self.refuse("score", "a number from 0 to 10"),
             None => self.refuse("score", "a number from 0 to 100"),
         }
     }

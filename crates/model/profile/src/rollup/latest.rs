@@ -119,22 +119,6 @@ impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Latest<K, V, MAX> {
         self.bound(Entry::by_time);
     }
 
-    /// Adds the entries of another map that are greater in this order.
-    pub(super) fn merge_by(
-        &mut self,
-        other: &Self,
-        rank: impl Fn(&Entry<V>, &Entry<V>) -> Ordering,
-    ) {
-        self.truncated |= other.truncated;
-        for (key, entry) in &other.entries {
-            // Compared before it is cloned: most merged entries are older than the existing ones.
-            if self.yields(key, entry, &rank) {
-                self.entries.insert(key.clone(), entry.clone());
-            }
-        }
-        self.bound(rank);
-    }
-
     /// Whether an entry takes the place of the one with its key.
     fn yields(
         &self,
@@ -194,7 +178,14 @@ impl<K: Ord + Clone, V: Ranked, const MAX: usize> Monoid for Latest<K, V, MAX> {
     }
 
     fn merge(&mut self, other: &Self) {
-        self.merge_by(other, V::rank);
+        self.truncated |= other.truncated;
+        for (key, entry) in &other.entries {
+            // Compared before it is cloned: most merged entries are older than the existing ones.
+            if self.yields(key, entry, V::rank) {
+                self.entries.insert(key.clone(), entry.clone());
+            }
+        }
+        self.bound(V::rank);
     }
 
     fn absorb(&mut self, other: Self) {

@@ -17,12 +17,13 @@ mod days;
 mod decisions;
 mod facts;
 mod latest;
-mod ledger;
 mod not_taken;
+mod order_book;
 mod parts;
 mod precedence;
 mod preference;
 mod purchases;
+mod ranked_traits;
 mod sample;
 mod scores;
 mod sender;
@@ -37,14 +38,14 @@ pub use days::Days;
 pub(crate) use decisions::Decider;
 pub use decisions::{BROWSER_PURPOSES_MAX, BROWSERS_MAX, Decisions};
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
-pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX};
 pub use not_taken::{FactNotTaken, facts_not_taken};
+pub use order_book::{ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX, OrderBook};
 pub use parts::{Fields, PartReader, Parts};
 pub use precedence::{Keep, Precedence};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::{Orders, Purchases};
 pub use sample::{Sample, SampleKey};
-pub use scores::{Scores, Survey};
+pub use scores::{Scores, SurveyType};
 pub use sender::Sender;
 pub use story_sum::StorySum;
 pub use tally::Tally;
@@ -92,6 +93,7 @@ pub struct Rollup {
     /// Track messages by event name.
     pub events: Sample<String, Tally, EVENTS_MAX>,
     /// The newest value of each trait, or that which its rule chooses. Null means removed.
+    #[serde(with = "ranked_traits")]
     pub traits: Latest<String, Value, TRAITS_MAX>,
     /// The newest value of each preference.
     pub preferences: Latest<PreferenceKey, Preference, PREFERENCES_MAX>,
@@ -105,16 +107,14 @@ pub struct Rollup {
     /// Orders and refunds of all other sources, by currency.
     pub claimed_purchases: Sample<Currency, Purchases, CURRENCIES_MAX>,
     /// Answers by type of survey.
-    pub surveys: Sample<Survey, Scores, SURVEYS_MAX>,
+    pub surveys: Sample<SurveyType, Scores, SURVEYS_MAX>,
     /// Sentiment scores, from −1 to 1.
     pub sentiment: Scores,
     /// The UTC days with at least one interaction.
     pub active_days: Days,
-    /// The part for the story. Rows store it after the rest, whose bytes earlier programs read.
-    #[serde(skip)]
+    /// The part for the story.
     pub story: StorySum,
-    /// The decisions on consents by their senders. Rows store them last.
-    #[serde(skip)]
+    /// The decisions on consents by their senders.
     pub decisions: Decisions,
 }
 
@@ -146,16 +146,6 @@ impl Rollup {
         let entries = self.consents.entries.iter();
         let refusals = entries.filter(|(_, entry)| entry.value == Consent::Refused);
         refusals.map(|(key, _)| key.subject.as_str())
-    }
-
-    /// Merges as programs with command version 1 do: every grant is certain, and the message id
-    /// decides a tie. Replicas use it while such a program can be among them.
-    pub fn merge_by_first_rule(&mut self, other: &Self) {
-        let (mut consents, mut added) = (self.consents.clone(), other.consents.clone());
-        added.entries.values_mut().for_each(|entry| entry.value = entry.value.certain());
-        consents.merge_by(&added, Entry::by_time);
-        self.merge(other);
-        self.consents = consents;
     }
 
     /// Whether a trusted statement of this rollup keeps a statement in `other` from taking effect.

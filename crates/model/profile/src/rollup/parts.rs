@@ -10,9 +10,10 @@ use std::marker::PhantomData;
 use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
 
+use super::ranked_traits::RankedTraits;
 use super::{
-    CURRENCIES_MAX, Decisions, EVENTS_MAX, GROUPS_MAX, Latest, Ledger, ORDER_ENTRIES_MAX, Origin,
-    PREFERENCES_MAX, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
+    CURRENCIES_MAX, EVENTS_MAX, GROUPS_MAX, Latest, ORDER_ENTRIES_MAX, OrderBook, Origin,
+    PREFERENCES_MAX, Precedence, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
 };
 use crate::reading::OrderStep;
 use crate::{Currency, Money, Monoid, Thousandths, Timestamp, Value};
@@ -111,7 +112,7 @@ impl PartReader {
             || self.is_ledger_truncated.get()
     }
 
-    /// Reads a rollup without its story.
+    /// Reads a rollup.
     pub fn rollup<'a, F: Fields<'a>>(&self, fields: &mut F) -> Result<Rollup, F::Error> {
         fn empty<K: Ord, V, const MAX: usize>(truncated: bool) -> Latest<K, V, MAX> {
             Latest { entries: [].into(), truncated }
@@ -128,8 +129,12 @@ impl PartReader {
                 },
             },
             traits: match self.parts.traits {
-                true => fields.next()?,
-                false => empty(self.traits.map::<Statement<&str, ValueForm>, F>(fields)?),
+                true => fields.next::<RankedTraits>()?.0,
+                false => {
+                    let truncated = self.traits.map::<Statement<&str, ValueForm>, F>(fields)?;
+                    fields.next::<Count<Precedence>>()?;
+                    empty(truncated)
+                }
             },
             preferences: match self.parts.preferences {
                 true => fields.next()?,
@@ -145,25 +150,24 @@ impl PartReader {
             surveys: fields.next()?,
             sentiment: fields.next()?,
             active_days: fields.next()?,
-            story: StorySum::default(),
-            decisions: Decisions::empty(),
+            story: self.story(fields)?,
+            decisions: fields.next()?,
         })
     }
 
     /// Reads the story of a rollup.
-    pub fn story<'a, F: Fields<'a>>(&self, fields: &mut F) -> Result<StorySum, F::Error> {
+    fn story<'a, F: Fields<'a>>(&self, fields: &mut F) -> Result<StorySum, F::Error> {
         if self.parts.ledger {
             return fields.next();
         }
-        let (interactions, notable, books, mut is_truncated): (_, _, Vec<BookForm>, bool) =
-            fields.next()?;
+        let (notable, books, mut is_truncated): (_, Vec<BookForm>, bool) = fields.next()?;
         for (_sender, Count(entries, _), Count(currencies, _), lacks_entries) in books {
             self.order_entries.add(entries);
             self.senders_and_currencies.add(1 + currencies);
             is_truncated |= lacks_entries;
         }
         self.is_ledger_truncated.set(self.is_ledger_truncated.get() || is_truncated);
-        Ok(StorySum { interactions, notable, ledger: Ledger::default() })
+        Ok(StorySum { notable, ledger: OrderBook::default() })
     }
 }
 

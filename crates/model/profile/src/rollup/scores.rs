@@ -7,7 +7,7 @@ use crate::{Monoid, Thousandths};
 
 /// The supported types of survey.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Survey {
+pub enum SurveyType {
     /// Net promoter score, 0 to 10.
     Nps,
     /// Customer satisfaction, 0 to 100.
@@ -16,32 +16,34 @@ pub enum Survey {
     Ces,
 }
 
-impl Survey {
+impl SurveyType {
     /// The name in messages and in the API.
     pub fn as_str(self) -> &'static str {
         match self {
-            Survey::Nps => "nps",
-            Survey::Csat => "csat",
-            Survey::Ces => "ces",
+            SurveyType::Nps => "nps",
+            SurveyType::Csat => "csat",
+            SurveyType::Ces => "ces",
         }
     }
 
     /// Parses a name in any case.
     pub(crate) fn parse(name: &str) -> Option<Self> {
         let name = name.trim().to_ascii_lowercase();
-        [Survey::Nps, Survey::Csat, Survey::Ces].into_iter().find(|survey| survey.as_str() == name)
+        [SurveyType::Nps, SurveyType::Csat, SurveyType::Ces]
+            .into_iter()
+            .find(|survey| survey.as_str() == name)
     }
 
     /// The highest valid score. The lowest is 0.
     pub(crate) fn score_max(self) -> Thousandths {
         match self {
-            Survey::Nps => Thousandths(10_000),
-            Survey::Csat | Survey::Ces => Thousandths(100_000),
+            SurveyType::Nps => Thousandths(10_000),
+            SurveyType::Csat | SurveyType::Ces => Thousandths(100_000),
         }
     }
 }
 
-impl SampleKey for Survey {
+impl SampleKey for SurveyType {
     fn text(&self) -> &str {
         self.as_str()
     }

@@ -1,23 +1,21 @@
-//! The part of a rollup that the story needs. A group adds it once every node knows it.
+//! The part of a rollup that the story needs.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Days, Ledger, Rollup, facts};
+use super::{Days, OrderBook, Rollup, facts};
 use crate::reading::{Reading, Role};
 use crate::{Interaction, Monoid};
 
 /// The properties that surveys and sentiment are read from.
 const SCORES: [&str; 3] = ["survey", "score", "sentiment"];
 
-/// Counts of the index of notable interactions, and the orders by id.
+/// The size of the index of notable interactions, and the orders by id.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StorySum {
-    /// The number of interactions in this sum. Older ones are missing until their refold.
-    pub interactions: u64,
     /// The number of rows in the index, also of revoked interactions.
     pub notable: u64,
     /// The orders.
-    pub ledger: Ledger,
+    pub ledger: OrderBook,
 }
 
 impl Rollup {
@@ -28,8 +26,7 @@ impl Rollup {
         if !reading.interaction.is_counted() {
             return self;
         }
-        self.story.interactions = 1;
-        self.story.ledger = Ledger::of(reading);
+        self.story.ledger = OrderBook::of(reading);
         if !reading.is_visit() {
             self.seen.last = None;
             self.channels.entries.values_mut().for_each(|tally| tally.last = None);
@@ -48,11 +45,6 @@ impl Rollup {
         }
         self
     }
-
-    /// Whether the index and the ledger have all its interactions.
-    pub fn has_story(&self) -> bool {
-        self.story.interactions == self.seen.count
-    }
 }
 
 impl Monoid for StorySum {
@@ -65,7 +57,6 @@ impl Monoid for StorySum {
     }
 
     fn absorb(&mut self, other: Self) {
-        self.interactions += other.interactions;
         self.notable += other.notable;
         self.ledger.absorb(other.ledger);
     }

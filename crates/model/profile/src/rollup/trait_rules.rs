@@ -50,27 +50,6 @@ impl Rollup {
             !(rule.ignore_empty && is_empty(&entry.value))
         });
     }
-
-    /// Whether a rule has ranked one of its traits.
-    pub fn has_precedences(&self) -> bool {
-        self.traits.entries.values().any(|entry| entry.precedence != Precedence::default())
-    }
-
-    /// The precedences of its traits, in the order of their keys. Rows store them after the rest.
-    pub fn precedences(&self) -> Vec<Precedence> {
-        self.traits.entries.values().map(|entry| entry.precedence).collect()
-    }
-
-    /// Sets the stored [precedences](Self::precedences) of a decoded rollup.
-    pub fn set_precedences(&mut self, precedences: Vec<Precedence>) -> Result<(), &'static str> {
-        if precedences.len() != self.traits.entries.len() {
-            return Err("expected one precedence for each trait");
-        }
-        for (entry, precedence) in self.traits.entries.values_mut().zip(precedences) {
-            entry.precedence = precedence;
-        }
-        Ok(())
-    }
 }
 
 /// Only the white space of ASCII is blank, so the result does not depend on a version of Unicode.

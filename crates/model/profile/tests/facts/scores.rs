@@ -1,6 +1,6 @@
 //! Survey answers and sentiment.
 
-use acquaint_profile::rollup::{Scores, Survey};
+use acquaint_profile::rollup::{Scores, SurveyType};
 use serde_json::json;
 
 use super::{at, message, profile, track};
@@ -33,12 +33,15 @@ fn answers_are_summed_by_survey() {
         answers.push(answer);
     }
     let surveys = profile(&answers).rollup.surveys;
-    assert_eq!(line(surveys.get(&Survey::Nps).unwrap()), "3 mean 7.667 lowest 4 highest 10 last 4");
     assert_eq!(
-        line(surveys.get(&Survey::Ces).unwrap()),
+        line(surveys.get(&SurveyType::Nps).unwrap()),
+        "3 mean 7.667 lowest 4 highest 10 last 4"
+    );
+    assert_eq!(
+        line(surveys.get(&SurveyType::Ces).unwrap()),
         "1 mean 4.5 lowest 4.5 highest 4.5 last 4.5"
     );
-    assert!(surveys.get(&Survey::Csat).is_none());
+    assert!(surveys.get(&SurveyType::Csat).is_none());
 }
 
 #[test]

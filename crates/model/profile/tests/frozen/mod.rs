@@ -1,7 +1,6 @@
 //! Forms that are for ever: rows and row keys in the field depend on them.
 //!
 //! Lines are added here, never changed. A test that fails says that the change would give known people new ids.
-//! Until the first release, a line may change together with the changelog.
 #![allow(clippy::unwrap_used)]
 
 mod bytes;

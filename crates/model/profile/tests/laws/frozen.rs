@@ -1,9 +1,9 @@
 //! The function from interactions to rollups, and their sum, are frozen.
 //!
-//! Replicas of different programs store both. When a test here fails, the function needs another
-//! version, beside the one that gave these digests: see `docs/internals/decisions`, number 0027.
+//! Replicas store both. When a test here fails, the change needs a new store format, whose
+//! conversion computes the rollups again.
 
-use acquaint_profile::{Monoid, Rollup};
+use acquaint_profile::Rollup;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::{draw, sum};
@@ -22,19 +22,5 @@ fn the_rollup_of_an_interaction_is_frozen() {
 #[test]
 fn the_sum_of_rollups_is_frozen() {
     let interactions = draw::fixed(2 * draw::PAST_BOUNDS);
-    let mut first = Rollup::empty();
-    interactions.iter().for_each(|one| first.merge_by_first_rule(&Rollup::of(one)));
-    assert_eq!(digest(&[first]), "163e8dacaa4e6648975b76f6ffd64c23");
     assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "b7c298a3f305d0c4ece40f9fc9251dc6");
-}
-
-#[test]
-fn the_first_rule_knows_no_doubt() {
-    let interactions = draw::fixed(draw::PAST_BOUNDS);
-    let sums = [interactions.clone(), draw::doubted(interactions)].map(|interactions| {
-        let mut sum = Rollup::empty();
-        interactions.iter().for_each(|one| sum.merge_by_first_rule(&Rollup::of(one)));
-        sum
-    });
-    assert_eq!(sums[0], sums[1]);
 }

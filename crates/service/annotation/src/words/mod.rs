@@ -3,10 +3,10 @@
 mod secrets;
 
 use acquaint_access::Disclosure;
+use acquaint_customer_view::{Attribution, ReadContext, identifiers, is_complete};
 use acquaint_error::Error;
 use acquaint_profile::Interaction;
 use acquaint_profile::reading::Reading;
-use acquaint_query::{Attribution, ReadContext, identifiers, is_complete};
 use acquaint_storage::command::Original;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Read};

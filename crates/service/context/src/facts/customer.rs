@@ -1,6 +1,6 @@
 //! The identity, the value and the traits of a customer.
 
-use acquaint_api::profiles::{Assurance, ProfileBody, TraitBody};
+use acquaint_api::profiles::{ProfileBody, TraitBody};
 use acquaint_api::story::NOT_IN_TOTALS_NOTE;
 
 use super::line::SENDER_NAME;
@@ -110,8 +110,8 @@ pub(crate) fn claimants(ids: &[String]) -> Option<Fact> {
 }
 
 /// The profiles that only a page connects with the key.
-pub(crate) fn claims(assurance: &Assurance) -> Option<Fact> {
-    let text = claims_text(assurance.own_messages_only, &assurance.claims)?;
+pub(crate) fn claims(profile: &ProfileBody) -> Option<Fact> {
+    let text = claims_text(profile.own_messages_only, &profile.claims)?;
     Some(Fact::new(Section::Customer, text).weighing(500))
 }
 

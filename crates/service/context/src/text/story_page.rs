@@ -3,7 +3,7 @@
 use acquaint_api::PageToken;
 use acquaint_api::profiles::WithheldBody;
 use acquaint_api::story::{
-    ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrdersPage,
+    ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrdersPage, TallyBody,
 };
 
 /// A page of one part of a story.
@@ -28,6 +28,10 @@ pub struct StoryPage<T> {
     pub own_messages_only: bool,
     /// The ids of the profiles that are left out, because only a page connects them.
     pub claims: Vec<String>,
+    /// The count and the sums of all pages, if they were requested.
+    pub tally: Option<TallyBody>,
+    /// With them, the time zone of the workspace, unless it is UTC.
+    pub time_zone: Option<String>,
 }
 
 macro_rules! from {
@@ -44,6 +48,8 @@ macro_rules! from {
                     pending,
                     own_messages_only,
                     claims,
+                    tally,
+                    time_zone,
                 } = page;
                 let part = stringify!($part);
                 Self {
@@ -57,6 +63,8 @@ macro_rules! from {
                     pending,
                     own_messages_only,
                     claims,
+                    tally,
+                    time_zone,
                 }
             }
         }

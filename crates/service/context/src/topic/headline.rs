@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::profiles::{TimelinePage, WithheldReason};
-use acquaint_api::story::{Tallied, TallyBody};
+use acquaint_api::story::TallyBody;
 
 use super::Subject;
 use super::results::IDENTIFY;
@@ -26,8 +26,8 @@ pub(crate) struct Headline {
 }
 
 impl Headline {
-    /// None if the node has not counted.
-    pub(crate) fn of(found: &Tallied<TimelinePage>, subject: &Subject<'_>) -> Option<Self> {
+    /// None if the page has no tally.
+    pub(crate) fn of(found: &TimelinePage, subject: &Subject<'_>) -> Option<Self> {
         let mut tally = found.tally.clone()?;
         // The traits and their changes stand for these messages.
         let identifies = tally.kinds.extract_if(.., |kind| kind.event.as_deref() == Some(IDENTIFY));
@@ -37,7 +37,7 @@ impl Headline {
             Some(format!("{word} {}", clean(end.as_ref()?, END_CHARS_MAX)))
         });
         let period = Vec::from_iter(ends).join(" ");
-        let is_hidden = found.page.withheld.iter().any(|one| one.reason != WithheldReason::Masked);
+        let is_hidden = found.withheld.iter().any(|one| one.reason != WithheldReason::Masked);
         let caveats = [
             (
                 tally.truncated,

@@ -11,9 +11,9 @@ use std::collections::BTreeSet;
 
 use acquaint_api::accounts::{AccountBody, AccountQuery};
 use acquaint_api::limits::{RECALL_HITS_MAX, RECALL_QUESTION_BYTES_MAX};
-use acquaint_api::profiles::{ProfileBody, RecallQuery, TimelinePage};
-use acquaint_api::story::{EVERYTHING, Period, Tallied};
-use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError, TimelineQuery};
+use acquaint_api::profiles::{ProfileBody, TimelinePage};
+use acquaint_api::story::{EVERYTHING, Period};
+use acquaint_api::{ReadOptions, Service, ServiceError, TimelineQuery};
 use acquaint_recall::{Corpus, Ranking};
 use jiff::Timestamp;
 
@@ -61,34 +61,30 @@ impl<'a> Subject<'a> {
             && self.period.to.as_ref().is_none_or(goes_on)
     }
 
-    /// Searches the history of a customer. None if the node cannot.
+    /// Searches the history of a customer.
     pub(crate) async fn search(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         id: &str,
         budget: usize,
-    ) -> Result<Option<Tallied<TimelinePage>>, ServiceError> {
-        let (limit, Period { from, to }) =
-            (Some((budget / HIT_TOKENS).min(RECALL_HITS_MAX)), self.period.clone());
-        let timeline =
-            TimelineQuery { limit, from, to, at: self.at.clone(), ..TimelineQuery::default() };
-        let query = RecallQuery { q: Some(self.topic.unwrap_or(EVERYTHING).to_owned()), timeline };
-        match tallied_timeline(service, id, &query).await {
-            // A node of the first release has no search.
-            Err(error)
-                if error.code() == ErrorCode::InvalidRequest && self.period.is_unbounded() =>
-            {
-                Ok(None)
-            }
-            found => found.map(Some),
-        }
+    ) -> Result<TimelinePage, ServiceError> {
+        let query = TimelineQuery {
+            q: Some(self.topic.unwrap_or(EVERYTHING).to_owned()),
+            tally: true,
+            from: self.period.from.clone(),
+            to: self.period.to.clone(),
+            limit: Some((budget / HIT_TOKENS).min(RECALL_HITS_MAX)),
+            at: self.at.clone(),
+            ..TimelineQuery::default()
+        };
+        service.timeline(id, &query).await
     }
 
     /// The open matters about the topic of those in the customer's accounts whom the profile does
     /// not list.
     pub(crate) async fn search_accounts(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         profile: &ProfileBody,
         calendar: &Calendar,
     ) -> Vec<Fact> {
@@ -117,24 +113,6 @@ impl<'a> Subject<'a> {
             .filter(|(place, _)| about.contains(place))
             .map(|(_, fact)| fact)
             .collect()
-    }
-}
-
-/// A page of a timeline with its tally. That of an earlier release has none.
-///
-/// # Errors
-///
-/// Those of a search in a timeline.
-pub async fn tallied_timeline(
-    service: &impl Service,
-    key: &str,
-    query: &RecallQuery,
-) -> Result<Tallied<TimelinePage>, ServiceError> {
-    match service.tallied_timeline(key, query).await {
-        Err(error) if matches!(error.code(), ErrorCode::InvalidRequest | ErrorCode::NotFound) => {
-            service.recall(key, query).await.map(Tallied::from)
-        }
-        found => found,
     }
 }
 

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_api::profiles::{HitBody, PassageBody, ProfileBody, TimelinePage, TraitChangeBody};
-use acquaint_api::story::{MatterBody, OrderBody, Side, Tallied};
+use acquaint_api::story::{MatterBody, OrderBody, Side};
 use acquaint_profile::FactEvent;
 use acquaint_recall::asks_for_earlier;
 
@@ -38,7 +38,7 @@ pub(super) const IDENTIFY: &str = "identify";
 /// Adds the results to the facts, and returns the places of the usual ones about the topic.
 pub(crate) fn merge(
     facts: &mut Vec<Fact>,
-    found: &Tallied<TimelinePage>,
+    found: &TimelinePage,
     subject: &Subject<'_>,
     profile: &ProfileBody,
     calendar: &Calendar,
@@ -51,7 +51,7 @@ pub(crate) fn merge(
     let mut results =
         Results { facts, profile, calendar, places: BTreeMap::new(), threads: BTreeMap::new() };
     let numbers = found.tally.as_ref().map_or(&[][..], |tally| &tally.of_hits);
-    let hits = found.page.hits.iter().enumerate().filter(|(_, hit)| hit.passage.event != IDENTIFY);
+    let hits = found.hits.iter().enumerate().filter(|(_, hit)| hit.passage.event != IDENTIFY);
     let has_matches = hits.clone().any(|(place, _)| place < numbers.len());
     for (place, hit) in hits {
         match numbers.get(place) {
@@ -74,7 +74,7 @@ pub(crate) fn merge(
     if !has_matches {
         mark_steps(facts, subject, &relevance.all_words, calendar);
     }
-    for change in changes(subject.topic, &found.page.changes, profile, calendar) {
+    for change in changes(subject.topic, &found.changes, profile, calendar) {
         let is_its_value = |fact: &&mut Fact| {
             let rest = change.text.strip_prefix(&fact.text);
             fact.section == Section::Traits && rest.is_some_and(|rest| rest.starts_with(" (since "))

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use acquaint_changes::DerivedProgress;
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::changes::DerivedProgress;
 
 use crate::Segments;
 use crate::population::WAIT_MAX;
@@ -58,7 +58,7 @@ impl Segments {
         };
         let mut evaluated = self.results.evaluated.subscribe();
         if !includes_end(&evaluated.borrow()) {
-            self.local.wake_followers();
+            self.local.wake_feed_readers();
         }
         let waited = tokio::time::timeout(wait_max, evaluated.wait_for(includes_end)).await;
         Ok(matches!(waited, Ok(Ok(_))))

@@ -10,12 +10,13 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, Disclosed};
 use acquaint_api::experience::CatalogBody;
+use acquaint_customer_view::Depth;
 use acquaint_error::Error;
 use acquaint_experience_model::{Condition, Definitions, Term};
 use acquaint_experience_rows::{HasExperience, with_sections};
 use acquaint_identity::ProfileView;
 use acquaint_profile::Value;
-use acquaint_query::Depth;
+use acquaint_query::stored_past;
 use serde_json::json;
 
 use crate::Segments;
@@ -78,7 +79,7 @@ impl Population<'_> {
             return Ok(0);
         }
         let (mut shown, mut read) = (Vec::new(), 0);
-        let past = self.context.past(view, &folded, definitions, Depth::Notable, |one| {
+        let past = stored_past(self.context, view, &folded, definitions, Depth::Notable, |one| {
             read += 1;
             if disclosed.shows(one) {
                 shown.push(disclosed.redacted(one).unwrap_or_else(|| one.clone()));

@@ -6,12 +6,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::customers::{CustomerRow, WorkspaceProgress};
 use acquaint_feed::{Feed, NextChange};
-use acquaint_identity::{Cause, IdentifierId, ProfileChange, ProfileView};
+use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
-use acquaint_query::ReadContext;
 use acquaint_replica::Clock;
 use acquaint_storage::row::{Causes, ExperienceRow, FeedChange, MembershipCause, SegmentRow};
 use serde::{Deserialize, Serialize};
@@ -87,11 +87,7 @@ pub(crate) struct Lineage {
 
 impl Lineage {
     /// Reads those after a log index, and advances it.
-    pub(crate) fn read(
-        context: &ReadContext<'_>,
-        index: &mut u64,
-        is_being_erased: impl Fn(IdentifierId) -> bool,
-    ) -> Result<Self, Error> {
+    pub(crate) fn read(context: &ReadContext<'_>, index: &mut u64) -> Result<Self, Error> {
         let (mut lineage, group) = (Self::default(), context.workspace.identity_group);
         let (feed, after) = (Feed::new(vec![group]), [(group, *index)].into_iter().collect());
         *index = feed.end(&context.view)?.at(group);
@@ -104,10 +100,7 @@ impl Lineage {
             read += changes.len() + 1;
             for (place, change) in changes.iter().enumerate().filter(|(_, one)| !one.old.is_empty())
             {
-                let causes = match rows.causes().at(place) {
-                    Causes::UNNAMED => unnamed_causes(change, &is_being_erased),
-                    named => named,
-                };
+                let causes = rows.causes().at(place);
                 let mut origin =
                     Origin { ids: BTreeSet::new(), causes, is_split: change.new.len() > 1 };
                 for id in &change.old {
@@ -123,22 +116,6 @@ impl Lineage {
             }
         }
         Ok(lineage)
-    }
-}
-
-/// The causes of a change by a command of an earlier version, as far as the change shows them.
-fn unnamed_causes(
-    change: &ProfileChange,
-    is_being_erased: impl Fn(IdentifierId) -> bool,
-) -> Causes {
-    match change.cause {
-        // An erasure also withdraws the facts about its person.
-        _ if change.old.iter().any(|id| is_being_erased(*id)) => Causes::MAINTENANCE,
-        Cause::Fact(id) | Cause::Undo(id) if !id.is_of_safeguard() => Causes::OPERATOR,
-        Cause::Fact(_) | Cause::Undo(_) | Cause::Retracted(_) | Cause::Rules(_) => {
-            Causes::MAINTENANCE
-        }
-        Cause::Strand(_) | Cause::Step => Causes::UNNAMED,
     }
 }
 
@@ -162,7 +139,6 @@ impl Before<'_> {
         new: &CustomerRow,
         has_opt_out_copy: bool,
         at: Timestamp,
-        history_ms: i64,
     ) -> MembershipCause {
         use MembershipCause::{Identity, Import, Message, Rebuild, Time};
         let (named, is_known) = (self.named(), self.rows().next().is_some());
@@ -198,13 +174,8 @@ impl Before<'_> {
             Identity
         } else if origin.causes.has(Causes::IMPORT) {
             Import
-        } else if is_maintained {
-            Rebuild
-        } else if !has_grown && at.0 - new.live_ms <= history_ms {
-            // A command of an earlier version names no cause, and its merge follows its message.
-            Identity
         } else {
-            Import
+            Rebuild
         }
     }
 

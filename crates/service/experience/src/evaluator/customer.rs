@@ -9,6 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::{Depth, Folded, ReadContext, is_complete};
 use acquaint_error::Error;
 use acquaint_experience_model::{Entry, Moment, WORK_MAX};
 use acquaint_experience_rows::accounts::Affiliation;
@@ -19,8 +20,7 @@ use acquaint_experience_rows::{HasExperience, Write};
 use acquaint_feed_reader::{Change, Customer};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{MessageId, Timestamp};
-use acquaint_query::record::Record;
-use acquaint_query::{Depth, Folded, ReadContext, is_complete};
+use acquaint_query::{Record, account_ties, current_record, past_in, past_without_events};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::MembershipCause;
 
@@ -153,7 +153,8 @@ impl Evaluator<'_> {
         let (folded, ancestry) =
             (customer.folded(context)?, self.ancestry(&customer.view, waiting)?);
         let is_outdated = self.clears_records || change == Some(Change::Revision);
-        let mut record = context.record(self.records(), &customer.view, folded, is_outdated)?;
+        let mut record =
+            current_record(context, self.records(), &customer.view, folded, is_outdated)?;
         writes.extend(record.writes()?);
         // After a merge or a split, the row of this id is that of another customer.
         let is_same = ancestry.previous(id).is_none() && !is_dependent;
@@ -245,7 +246,7 @@ impl Evaluator<'_> {
             if experience.enabled().next().is_none() {
                 break;
             }
-            let stated = rollup_in(context.workspace, interaction)?;
+            let stated = rollup_in(context.workspace, interaction);
             if experience.definitions.segments_read(entry, &stated, &folded.profile) {
                 return Ok(false);
             }
@@ -276,12 +277,12 @@ impl Evaluator<'_> {
             ..old.clone()
         };
         let past = if new.any(|(name, _)| definitions.reads_history(name)) {
-            context.past_in(record, view, folded, definitions, Depth::Notable, |_| ())?
+            past_in(context, record, view, folded, definitions, Depth::Notable, |_| ())?
         } else {
-            context.past_without_events(view, folded, definitions)?
+            past_without_events(context, view, folded, definitions)?
         };
         if !self.decide(context, &past.customer().at(self.at), Some(old), &mut row) {
-            let record = context.record(self.records(), view, folded, false)?;
+            let record = current_record(context, self.records(), view, folded, false)?;
             return self.whole_row(context, changed, &before, None, record);
         }
         row.timer = row.timer.into_iter().chain(row.segments_timer).min();
@@ -304,7 +305,7 @@ impl Evaluator<'_> {
         let (experience, mut receipts) = (context.workspace.experience(), Receipts::default());
         let note = |entry: &Entry| receipts.add(entry, self.history_ms);
         let past =
-            context.past_in(record, view, folded, &experience.definitions, Depth::Notable, note)?;
+            past_in(context, record, view, folded, &experience.definitions, Depth::Notable, note)?;
         // A message that names nobody does not show that an erased person has returned.
         let known_ms = self.known_ms(view.canonical, receipts.last_ms);
         past.joined.iter().for_each(|entry| receipts.add(entry, self.history_ms));
@@ -336,8 +337,8 @@ impl Evaluator<'_> {
         let ends = row.consents.iter().filter_map(|(_, end)| *end);
         row.timer = ends.chain(moment.next_change()).chain(row.segments_timer).min();
 
-        let ties = context.ties(view, folded)?;
-        let own_cause = before.cause(&row, has_opt_out_copy(folded), self.at, self.history_ms);
+        let ties = account_ties(context, view, folded)?;
+        let own_cause = before.cause(&row, has_opt_out_copy(folded), self.at);
         let cause = match own_cause {
             MembershipCause::Rebuild => {
                 self.accounts.news_of(&ties.all)?.unwrap_or(MembershipCause::Rebuild)

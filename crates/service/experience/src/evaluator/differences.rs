@@ -5,16 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::{CustomerRow, Rows, WorkspaceProgress};
 use acquaint_identity::{IdentifierId, ProfileView};
-use acquaint_profile::rollup::Consent;
-use acquaint_profile::{ProfileId, Timestamp, purpose_key};
-use acquaint_query::ReadContext;
-use acquaint_storage::row::{
-    Audience, CustomerTransitions, FirstStandingsRow, Standing, StandingsRow,
-};
+use acquaint_profile::{ProfileId, Timestamp};
+use acquaint_storage::row::{Audience, CustomerTransitions, Standing, StandingsRow};
 
 use crate::Segments;
 use crate::evaluator::backlog::Waiting;
@@ -32,8 +29,6 @@ pub(crate) struct Differences<'a> {
     rows: &'a Rows<'a>,
     progress: WorkspaceProgress,
     at: Timestamp,
-    /// Whether the cluster can store audiences. Until then, only changes of the members count.
-    has_audiences: bool,
     /// The ids with a merge or a split that the rows lack. None until they are needed.
     unsettled: Option<BTreeSet<IdentifierId>>,
     /// The standings that were read, and what they are now.
@@ -58,7 +53,6 @@ impl<'a> Differences<'a> {
         context: &'a ReadContext<'a>,
         rows: &'a Rows<'a>,
         at: Timestamp,
-        has_audiences: bool,
     ) -> Result<Self, Error> {
         Ok(Self {
             segments,
@@ -66,7 +60,6 @@ impl<'a> Differences<'a> {
             rows,
             progress: rows.progress()?,
             at,
-            has_audiences,
             unsettled: None,
             standings: BTreeMap::new(),
             customers: Vec::new(),
@@ -93,10 +86,7 @@ impl<'a> Differences<'a> {
 
     /// The standings that have changed.
     pub(crate) fn changed(&self) -> Vec<(acquaint_profile::IdentifierId, StandingsRow)> {
-        let first = |row: &StandingsRow| FirstStandingsRow::from(row.clone());
-        let changed = self.standings.iter().filter(|(_, [before, now])| {
-            before != now && (self.has_audiences || first(before) != first(now))
-        });
+        let changed = self.standings.iter().filter(|(_, [before, now])| before != now);
         changed.map(|(id, [_, now])| (stored(*id), now.clone())).collect()
     }
 
@@ -135,17 +125,15 @@ impl<'a> Differences<'a> {
         let earlier = previous.iter().map(|id| standings_of(view, workspace.id, *id));
         let earlier = &earlier.collect::<Result<Vec<_>, _>>()?;
         let cover = match present {
-            Present::Own(row) if self.has_audiences => self.cover(id, row, &before, earlier)?,
+            Present::Own(row) => self.cover(id, row, &before, earlier)?,
             _ => Some(Cover::default()),
         };
         let Some(cover) = &cover else {
             self.later.insert(id);
             return Ok(None);
         };
-        let withdrawn = &self.withdrawn(holder, row.as_deref(), &before)?;
-        let comparison = Comparison { present, earlier, cover, withdrawn, at: self.at };
-        let (now, mut transitions) = comparison.run(&workspace.experience().row, &before);
-        transitions.retain(|one| self.has_audiences || !one.is_of_audience);
+        let comparison = Comparison { present, earlier, cover, at: self.at };
+        let (now, transitions) = comparison.run(&workspace.experience().row, &before);
         if now != before.segments {
             self.entries += 1 + now.len() + before.merged.len() + transitions.len();
         }
@@ -201,10 +189,9 @@ impl<'a> Differences<'a> {
         Ok(Some(cover))
     }
 
-    /// The segments in which the entry of an id has fired, or may have.
+    /// The segments in which the entry of an id has fired.
     fn open_entries(&mut self, id: IdentifierId) -> Result<Vec<u32>, Error> {
-        let is_open =
-            |one: &Standing| matches!(one.audience, Audience::Entered | Audience::Unknown);
+        let is_open = |one: &Standing| one.audience == Audience::Entered;
         let standings = self.standings(id)?.segments.iter();
         Ok(standings.filter(|(_, one)| is_open(one)).map(|(segment, _)| *segment).collect())
     }
@@ -245,29 +232,8 @@ impl<'a> Differences<'a> {
     fn is_unsettled(&mut self, id: IdentifierId) -> Result<bool, Error> {
         if self.unsettled.is_none() {
             let mut index = self.progress.lineage;
-            self.unsettled = Some(Lineage::read(self.context, &mut index, |_| false)?.ids);
+            self.unsettled = Some(Lineage::read(self.context, &mut index)?.ids);
         }
         Ok(self.unsettled.as_ref().is_some_and(|ids| ids.contains(&id)))
-    }
-
-    /// The ends of a customer's consents, if a standing of version 1 needs them.
-    fn withdrawn(
-        &self,
-        id: IdentifierId,
-        row: Option<&CustomerRow>,
-        before: &StandingsRow,
-    ) -> Result<BTreeMap<String, Timestamp>, Error> {
-        let is_needed = self.context.workspace.experience().row.segments.values().any(|segment| {
-            before.segments.get(&segment.id).is_some_and(|one| one.audience == Audience::Unknown)
-                && row.is_some_and(|row| !row.has_consent(segment, self.at))
-        });
-        let view = if is_needed { self.context.customer(id)? } else { None };
-        let Some(view) = view else { return Ok(BTreeMap::new()) };
-        let folded = self.context.fold(&view)?;
-        let ends = folded.profile.consents().filter_map(|held| {
-            let refused = (held.entry.value == Consent::Refused).then_some(held.entry.time);
-            Some((purpose_key(held.subject), refused.or(held.entry.value.expires())?))
-        });
-        Ok(ends.collect())
     }
 }

@@ -19,8 +19,8 @@ impl Segments {
     /// The latest erasure of the person who had a profile id.
     pub(crate) fn erased(&self, workspace: WorkspaceId, id: IdentifierId) -> Option<Erased> {
         self.local.workspaces().erasures().read(workspace, |own| {
-            let mark = own.marks.get(&stored(id))?;
-            Some(Erased { time: mark.time, is_pending: own.is_pending(mark) })
+            let tombstone = own.tombstones.get(&stored(id))?;
+            Some(Erased { time: tombstone.time, is_pending: own.is_pending(tombstone) })
         })?
     }
 }

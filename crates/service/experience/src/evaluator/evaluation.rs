@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Workspace;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_model::Basis;
 use acquaint_experience_rows::accounts::{AccountRows, Table};
@@ -19,7 +20,6 @@ use acquaint_feed::FeedCursor;
 use acquaint_feed_reader::{Changed, Customer, IndexPart, Part, Workers, WorkspaceChanges};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
-use acquaint_query::ReadContext;
 use acquaint_storage::DerivedStore;
 use acquaint_storage::row::{Causes, ExperienceRow};
 
@@ -124,8 +124,6 @@ pub(crate) fn step(
         named.read(&segments.local.replica().feed, workers.latest(), from)?;
     }
     progress.is_maintained |= changes.all && named.of_all().has(Causes::MAINTENANCE);
-    let is_being_erased =
-        |id| segments.erased(workspace.id, id).is_some_and(|erased| erased.is_pending);
     let is_first_build = progress.built.is_none();
     let first_ms = if is_first_build { progress.began_ms } else { 0 };
     let derived = store.view();
@@ -142,7 +140,7 @@ pub(crate) fn step(
         rows,
         clears_records,
         accounts: AccountChanges::new(account_rows, progress.accounts.clone()),
-        lineage: Lineage::read(context, &mut progress.lineage, is_being_erased)?,
+        lineage: Lineage::read(context, &mut progress.lineage)?,
         has_backlog: progress.backlog.is_some(),
         progress,
         at,

@@ -210,7 +210,7 @@ async fn record_beside_index(
         });
         *slot = step.await.ok();
         // That step has taken the news, which the evaluator still needs.
-        segments.local.wake_followers();
+        segments.local.wake_feed_readers();
     }
 }
 

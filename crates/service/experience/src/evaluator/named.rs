@@ -11,13 +11,11 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::{IdentifierId, ProfileView};
-use acquaint_query::ReadContext;
-use acquaint_storage::row::{
-    AddedInteractions, AllChanged, CauseList, Causes, FactSections, FeedChange,
-};
+use acquaint_storage::row::{AllChanged, CauseList, Causes, FeedChange};
 
 /// The anchors and profile ids with causes of their own: about 25 MiB. The causes of further ones
 /// count for all customers.
@@ -49,7 +47,7 @@ impl Marks {
 
     fn after(self, passed: u64) -> Causes {
         let open = self.0.into_iter().zip(Causes::EACH).filter(|(mark, _)| *mark > passed);
-        open.fold(Causes::UNNAMED, |all, (_, cause)| all.with(cause))
+        open.fold(Causes::NONE, |all, (_, cause)| all.with(cause))
     }
 }
 
@@ -65,7 +63,7 @@ impl NamedCauses {
             // This also frees the memory of a backlog.
             *self = Self::default();
         } else if self.passed > before {
-            self.subjects.retain(|_, marks| marks.after(self.passed) != Causes::UNNAMED);
+            self.subjects.retain(|_, marks| marks.after(self.passed) != Causes::NONE);
         }
     }
 
@@ -93,7 +91,7 @@ impl NamedCauses {
         match change {
             FeedChange::Interactions(added) => {
                 for (place, one) in added.iter().enumerate() {
-                    self.mark(one.anchor.0, of_interactions(one, causes.at(place)), read);
+                    self.mark(one.anchor.0, causes.at(place), read);
                 }
             }
             FeedChange::Profiles { changes, members } => {
@@ -139,14 +137,5 @@ impl NamedCauses {
         let subjects = anchors.chain(shared).chain(previous).chain([customer.canonical]);
         let marks = subjects.filter_map(|id| self.subjects.get(&id.0));
         marks.fold(self.of_all(), |all, marks| all.with(marks.after(self.passed)))
-    }
-}
-
-/// The causes of added or revised interactions, also in a row that names none.
-fn of_interactions(added: &AddedInteractions, named: Causes) -> Causes {
-    match named {
-        Causes::UNNAMED if added.facts == FactSections::ALL => Causes::MAINTENANCE,
-        Causes::UNNAMED => Causes::LIVE.with(Causes::IMPORT),
-        named => named,
     }
 }

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_api::Position;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_experience_rows::customers::Rows;
@@ -16,9 +17,8 @@ use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_priority::Priority;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
-use acquaint_replica::{Clock, last_transitions, proposals};
-use acquaint_storage::command::{AUDIENCE_COMMANDS, RegistryCommand, RegistryOutcome};
+use acquaint_replica::{Clock, last_transitions};
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{CustomerTransitions, TransitionsRow};
 use acquaint_storage::{DerivedStore, Key, KeyRange, Order, View};
 
@@ -44,8 +44,6 @@ pub(crate) struct Recorder {
     waiting: BTreeSet<IdentifierId>,
     /// The ids that wait for the next step of the evaluation.
     later: BTreeSet<IdentifierId>,
-    /// Whether the cluster can store audiences. All customers are compared again when it can.
-    has_audiences: bool,
 }
 
 impl Recorder {
@@ -106,8 +104,7 @@ impl Recorder {
     ) -> Result<(), Error> {
         let (number, last) = last_transitions(rows.workspace, view)?.unzip();
         let number = number.unwrap_or(0);
-        let has_audiences = proposals::allowed(segments.local.store())? >= AUDIENCE_COMMANDS;
-        if self.number == Some(number) && self.has_audiences == has_audiences {
+        if self.number == Some(number) {
             return Ok(());
         }
         // In this order: a clock that returns meanwhile must not find the rows right.
@@ -128,7 +125,6 @@ impl Recorder {
         });
         *self = Self {
             number: (is_included && is_of_now && !progress.is_stale).then_some(number),
-            has_audiences,
             ..Self::default()
         };
         Ok(())
@@ -166,7 +162,7 @@ impl Recorder {
     ) -> Result<Option<(RegistryCommand, Vec<TransitionsRow>)>, Error> {
         let Some(after) = self.number.filter(|_| !self.waiting.is_empty()) else { return Ok(None) };
         let (workspace, time) = (local.workspace, segments.now());
-        let mut differences = Differences::new(segments, context, local, time, self.has_audiences)?;
+        let mut differences = Differences::new(segments, context, local, time)?;
         while differences.entries < COMMAND_ENTRIES
             && let Some(id) = self.waiting.pop_first()
         {
@@ -183,17 +179,8 @@ impl Recorder {
         let empty = TransitionsRow { time, revision, position, customers: Vec::new() };
         let rows = in_rows(differences.customers, &empty);
         self.number = Some(after + rows.len() as u64);
-        let command = match self.has_audiences {
-            true => {
-                RegistryCommand::RecordAudiences { workspace, after, rows: rows.clone(), standings }
-            }
-            false => RegistryCommand::RecordTransitions {
-                workspace,
-                after,
-                rows: rows.iter().cloned().map(Into::into).collect(),
-                standings: standings.into_iter().map(|(id, row)| (id, row.into())).collect(),
-            },
-        };
+        let command =
+            RegistryCommand::RecordTransitions { workspace, after, rows: rows.clone(), standings };
         Ok(Some((command, rows)))
     }
 }

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_experience_rows::customers::CustomerRow;
-use acquaint_profile::{Timestamp, purpose_key};
+use acquaint_profile::Timestamp;
 use acquaint_storage::row::{
     Audience, ExperienceRow, MembershipCause, SegmentRow, Silence, Standing, StandingsRow,
     Transition,
@@ -41,8 +41,6 @@ pub(crate) struct Comparison<'a> {
     /// The standings of the customer's previous ids.
     pub(crate) earlier: &'a [StandingsRow],
     pub(crate) cover: &'a Cover,
-    /// The times at which consents have ended. Only [`Audience::Unknown`] needs them.
-    pub(crate) withdrawn: &'a BTreeMap<String, Timestamp>,
     pub(crate) at: Timestamp,
 }
 
@@ -115,15 +113,6 @@ impl Comparison<'_> {
             return None;
         }
         let has_consent = row.has_consent(segment, self.at);
-        if standing.audience == Audience::Unknown {
-            // Its entry has fired if the consent lasted until then.
-            let end = segment
-                .purpose
-                .as_ref()
-                .and_then(|purpose| self.withdrawn.get(&purpose_key(purpose)));
-            let had_consent = has_consent || end.is_some_and(|end| Some(*end) >= standing.since);
-            standing.audience = if had_consent { Audience::Entered } else { Audience::Outside };
-        }
         let (id, before) = (segment.id, standing.audience);
         let cause = row.admissions.get(&id).or(row.causes.get(&id));
         let cause = cause.copied().unwrap_or(MembershipCause::Rebuild);
@@ -167,7 +156,6 @@ impl Comparison<'_> {
             standing.audience = match () {
                 () if had(Audience::Quiet) => Audience::Quiet,
                 () if had(Audience::Entered) || had(Audience::Covered) => Audience::Covered,
-                () if had(Audience::Unknown) => Audience::Covered,
                 () if had(Audience::Muted) => Audience::Muted,
                 () => Audience::Quiet,
             };
@@ -200,7 +188,7 @@ impl Comparison<'_> {
 fn removal(segment: &SegmentRow, standing: &mut Standing) -> Option<Transition> {
     let before = std::mem::take(&mut standing.audience);
     let exit = Transition::new(segment.id, false, MembershipCause::Identity);
-    matches!(before, Audience::Entered | Audience::Quiet | Audience::Unknown)
+    matches!(before, Audience::Entered | Audience::Quiet)
         .then(|| of_audience(Transition { is_anonymous: true, ..exit }, None))
 }
 

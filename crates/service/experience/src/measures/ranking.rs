@@ -8,13 +8,14 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{MeasureQuery, RankedCustomerBody, RankingBody};
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
+use acquaint_customer_view::page_size;
 use acquaint_error::Error;
 use acquaint_experience_model::{By, Selection, Share};
 use acquaint_experience_rows::HasExperience;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::ProfileId;
 use acquaint_profile::reading::Data;
-use acquaint_query::{json_number, page_size};
+use acquaint_query::json_number;
 use serde_json::{Value, json};
 
 use crate::Segments;

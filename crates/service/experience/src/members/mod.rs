@@ -15,12 +15,13 @@ use acquaint_api::experience::{
 };
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
 use acquaint_api::profiles::Section;
+use acquaint_customer_view::{Depth, ReadContext, page_size, profile_key};
 use acquaint_error::Error;
 use acquaint_experience_model::{Customer, Definitions, WORK_MAX};
 use acquaint_experience_rows::HasExperience;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::ProfileId;
-use acquaint_query::{Depth, MEASURED_DATA, ReadContext, customer_name, page_size, profile_key};
+use acquaint_query::{MEASURED_DATA, customer_name, recorded_past};
 use serde_json::Value;
 
 use crate::Segments;
@@ -132,7 +133,7 @@ impl Segments {
     ) -> Result<MembershipBody, Error> {
         let (key, segment, at) = (profile_key(key)?, name.to_owned(), self.now());
         self.usage.check_lookups(caller, 1)?;
-        let read = self.query.read(caller, Action::ExplainMembership, move |_, context| {
+        let read = self.reads.read(caller, Action::ExplainMembership, move |context| {
             let condition = condition(&readable(context, &segment)?)?;
             let definitions =
                 context.workspace.experience().definitions.with(&segment, condition.clone());
@@ -299,7 +300,7 @@ pub(crate) fn evaluated<T>(
 ) -> Result<Option<T>, Error> {
     let folded = context.fold(view)?;
     let disclosed = context.disclosed_of(view, &folded);
-    let past = context.recorded_past(view, &folded, definitions, Depth::Notable)?;
+    let past = recorded_past(context, view, &folded, definitions, Depth::Notable)?;
     *interactions += past.interactions;
     Ok(disclosed.has_consent().then(|| read(&past.customer(), &disclosed)))
 }

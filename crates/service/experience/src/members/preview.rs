@@ -7,7 +7,7 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
 use acquaint_error::Error;
-use acquaint_experience_model::account::exclude_claims;
+use acquaint_experience_model::account::complete_claims;
 use acquaint_experience_model::{ComputedTrait, Condition, Coverage, FieldCoverage};
 use acquaint_experience_rows::{HasExperience, with_sections};
 
@@ -34,7 +34,7 @@ impl Segments {
         let stored =
             request.name.as_ref().map(|name| stored_definition(workspace.experience(), name));
         let stored = stored.unwrap_or_default();
-        exclude_claims(&mut when, &stored["when"]);
+        complete_claims(&mut when, false);
         let condition = Condition::parse(&when).map_err(invalid_segment)?;
         self.check_purposes(caller, &serde_json::json!(request), &stored).await?;
         let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());

@@ -1,6 +1,7 @@
 //! A customer in a queue, as the caller may see them.
 
 use acquaint_api::experience::{QueueEntryBody, QueueName, TaskKind};
+use acquaint_customer_view::{Depth, Told};
 use acquaint_error::Error;
 use acquaint_experience_model::{About, Thread};
 use acquaint_experience_rows::HasExperience;
@@ -8,7 +9,7 @@ use acquaint_experience_rows::queues::tasks;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{Shelf, Side};
-use acquaint_query::{Depth, Told, json_number};
+use acquaint_query::{json_number, recorded_past};
 
 use crate::population::Population;
 
@@ -33,7 +34,7 @@ impl Population<'_> {
         };
         let folded = context.fold(&view)?;
         let definitions = &context.workspace.experience().definitions;
-        let past = context.recorded_past(&view, &folded, definitions, Depth::Notable)?;
+        let past = recorded_past(context, &view, &folded, definitions, Depth::Notable)?;
         let customer = past.customer();
         let moment = customer.at(self.at);
         let all = tasks(&moment, queue);

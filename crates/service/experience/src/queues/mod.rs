@@ -12,12 +12,12 @@ use acquaint_access::{Action, Caller};
 use acquaint_api::PageToken;
 use acquaint_api::experience::{QueueName, QueueSizeBody, QueuesBody, QueuesQuery};
 use acquaint_api::limits::{QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX};
+use acquaint_customer_view::page_size;
 use acquaint_error::Error;
 use acquaint_experience_rows::queues::{Place, Queue, QueueSizes};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::Data;
-use acquaint_query::page_size;
 
 use crate::Segments;
 use crate::population::Population;

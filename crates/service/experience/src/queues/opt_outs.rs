@@ -5,11 +5,11 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{OptOutEntryBody, OptOutsBody, OptOutsQuery};
 use acquaint_api::limits::{QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX};
+use acquaint_customer_view::{Depth, page_size};
 use acquaint_error::Error;
 use acquaint_experience_rows::queues::Queue;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::reading::Data;
-use acquaint_query::{Depth, page_size};
 
 use super::{place_of, token_of};
 use crate::Segments;

@@ -14,10 +14,10 @@ use acquaint_api::experience::{
     TransitionsQuery,
 };
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_SECONDS_MAX};
+use acquaint_customer_view::{ReadContext, page_size};
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{ProfileId, purpose_key};
-use acquaint_query::{ReadContext, page_size};
 use acquaint_storage::row::{MembershipCause, Silence, Transition, TransitionsRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read};
 use tokio::time::{Instant, timeout_at};
@@ -73,7 +73,7 @@ impl Segments {
         loop {
             news.mark_unchanged();
             let (segments, query) = (Arc::clone(self), query.clone());
-            let read = self.query.read(caller, Action::ReadTransitions, move |_, context| {
+            let read = self.reads.read(caller, Action::ReadTransitions, move |context| {
                 query.segment.as_ref().map(|name| readable(context, name)).transpose()?;
                 segments.page(context, after, limit, |name, fired| {
                     query.segment.as_ref().is_none_or(|own| own == name)
@@ -183,7 +183,8 @@ impl Segments {
     }
 
     fn cursor_text(&self, number: u64) -> String {
-        ChangeCursor { origin: self.local.origin(), groups: [(PLACE, number)].into() }.to_string()
+        let groups = [(PLACE, number)].into();
+        ChangeCursor { origin: self.local.origin(), groups, derived: None }.to_string()
     }
 
     fn number_in(&self, cursor: &str) -> Result<u64, Error> {

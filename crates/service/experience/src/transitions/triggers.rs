@@ -10,12 +10,12 @@ use std::sync::Arc;
 use acquaint_access::{Disclosure, now};
 use acquaint_api::experience::{TransitionBody, TransitionKind};
 use acquaint_api::limits::CHANGES_PAGE_DEFAULT;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_replica::last_transitions;
 use acquaint_storage::row::{Audience, PendingMessage, SubscriptionRow};
 use acquaint_storage::{GroupId, MessageHash};
@@ -241,7 +241,7 @@ fn is_dropped(
     if attempt == Attempt::Replay {
         let standings = standings_of(&context.view, context.workspace.id, IdentifierId(id.0.0))?;
         let audience = standings.segments.get(&segment.id).map(|standing| standing.audience);
-        if is_entry != matches!(audience, Some(Audience::Entered | Audience::Unknown)) {
+        if is_entry != (audience == Some(Audience::Entered)) {
             return Ok(true);
         }
     }

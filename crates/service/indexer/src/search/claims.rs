@@ -3,11 +3,10 @@
 //! The index has them, because a proof or the trust of a workspace can change without its document.
 
 use acquaint_api::search::{CustomerMatch, SearchBody};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, Lookup, Member, ProfileView};
 use acquaint_profile::ProfileId;
-use acquaint_query::ReadContext;
-use acquaint_query::render::profile_id;
 
 const LEFT_OUT: &str =
     "customers whom only a page connects with this identifier are left out: it is not proved";

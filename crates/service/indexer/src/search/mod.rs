@@ -11,9 +11,9 @@ use acquaint_access::{Action, Caller, Disclosure, Trail, now};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::{ErrorCode, Position, ProfileKey};
 use acquaint_audit::Audit;
+use acquaint_customer_view::{ReadContext, Reads};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_query::{Query, ReadContext};
 use acquaint_replica::{LocalReplica, ReadGuarantee};
 use acquaint_search::{IndexScrub, SearchIndex};
 use acquaint_storage::ScrubStep;
@@ -40,7 +40,7 @@ pub struct Search {
     pub(crate) local: Arc<LocalReplica>,
     pub(crate) audit: Arc<Audit>,
     pub(crate) usage: Arc<Usage>,
-    pub(crate) query: Arc<Query>,
+    pub(crate) reads: Arc<Reads>,
     index: SearchIndex,
     /// The changes that searches include.
     indexed: watch::Sender<FeedCursor>,
@@ -60,7 +60,7 @@ impl Search {
         local: &Arc<LocalReplica>,
         audit: &Arc<Audit>,
         usage: &Arc<Usage>,
-        query: &Arc<Query>,
+        reads: &Arc<Reads>,
     ) -> Result<Self, Error> {
         let documents_bytes_max = local.config().search.memory_bytes_max / DOCUMENTS_SHARE;
         let documents_bytes_max = usize::try_from(documents_bytes_max).unwrap_or(usize::MAX);
@@ -68,7 +68,7 @@ impl Search {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
-            query: Arc::clone(query),
+            reads: Arc::clone(reads),
             index: directory::open(&local.config())?,
             indexed: watch::Sender::new(FeedCursor::default()),
             queue: Mutex::default(),
@@ -122,7 +122,7 @@ impl Search {
             }
             Ok(SearchBody { position, ..found })
         };
-        let read = |trail| self.query.reads().run(caller.workspace, move |_| find(trail));
+        let read = |trail| self.reads.pool().run(caller.workspace, move |_| find(trail));
         self.audit.recorded_read(caller, &workspace, Action::Search, read).await
     }
 
@@ -149,7 +149,7 @@ impl Search {
     pub async fn wait_indexed(&self) -> Result<(), Error> {
         let position = self.local.position();
         let mut indexed = self.indexed().subscribe();
-        self.local.wake_followers();
+        self.local.wake_feed_readers();
         let covers = |cursor: &FeedCursor| cursor.covers(&position.groups);
         match tokio::time::timeout(self.local.wait_max(), indexed.wait_for(covers)).await {
             Ok(Ok(_)) => Ok(()),

@@ -28,10 +28,10 @@ use acquaint_consensus::runtime::{Runtime, TokioRuntime};
 use acquaint_error::Error;
 use acquaint_feed::Watermarks;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::proposals::{self, propose_repeatable};
+use acquaint_replica::proposals::propose_repeatable;
 use acquaint_replica::{FairQueue, Replica, Workspaces};
 use acquaint_storage::command::{
-    AnchorsCommand, AnchorsOutcome, IngestBatch, JOINED_COMMANDS, JoinedBatches, MessageOutcome,
+    AnchorsCommand, AnchorsOutcome, IngestBatch, JoinedBatches, MessageOutcome,
 };
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Store};
@@ -298,9 +298,7 @@ impl Shared {
     /// The requests of the next command: a turn of each workspace, as long as all fit.
     fn next(&self) -> Vec<Waiting> {
         let bytes_max = entry_bytes_max(&self.workspaces);
-        // An earlier program takes one workspace in a command.
-        let can_mix = self.workspaces.are_several()
-            && proposals::allowed(&self.store).is_ok_and(|allowed| allowed >= JOINED_COMMANDS);
+        let can_mix = self.workspaces.are_several();
         let waiting = &mut self.queue.lock().waiting;
         let (mut count, mut bytes) = (0_usize, 0_usize);
         let mut fits = |waiting: &Waiting, weight: usize| {
@@ -322,7 +320,7 @@ pub async fn ingest<R: Runtime>(
     group: &Group<R>,
     messages: IngestBatch,
 ) -> Result<Outcomes, Error> {
-    propose_messages(store, group, &AnchorsCommand::Ingest(messages)).await
+    propose_messages(store, group, &AnchorsCommand::Ingest(vec![messages])).await
 }
 
 async fn propose_messages<R: Runtime>(

@@ -14,8 +14,8 @@
 //! - A device with disabled tracking (`adTrackingEnabled: false`) provides no advertising id.
 
 use acquaint_api::tracking::{Message, MessageKind};
+use acquaint_customer_view::namespace_of;
 use acquaint_profile::{Identifier, Namespaces};
-use acquaint_query::profile_api::namespace_of;
 use serde_json::{Map, Value};
 
 use super::rudderstack;

@@ -11,7 +11,7 @@ const BANNER_EVENT: &str = "Segment Consent Preference";
 /// The kinds of consents in a message.
 pub(crate) struct Consents {
     pub(crate) has_grant: bool,
-    pub(crate) has_refusal: bool,
+    pub(crate) has_opt_out: bool,
     /// Whether the message reports a decision as it is made. Other messages repeat a state of
     /// unknown age, and so does a line of an import.
     pub(crate) are_live: bool,
@@ -31,11 +31,11 @@ impl Consents {
         let is_decision = is_update || event.is_some_and(is_banner);
         let are_live = is_decision && !is_imported(message);
         let is_opt_out = event.is_some_and(|event| aliases.is_opt_out(event));
-        Self { has_grant: has(true), has_refusal: has(false) || is_opt_out, are_live }
+        Self { has_grant: has(true), has_opt_out: has(false) || is_opt_out, are_live }
     }
 
     pub(crate) fn has_any(&self) -> bool {
-        self.has_grant || self.has_refusal
+        self.has_grant || self.has_opt_out
     }
 }
 

@@ -1,9 +1,8 @@
-//! Keeps the effect of a refusal after its erasure: a grant of unknown age does not lift it.
+//! Keeps the effect of an opt-out after its erasure: a grant of unknown age does not lift it.
 
 use acquaint_api::tracking::Note;
 use acquaint_profile::rollup::{Consent, FactNotTaken};
-use acquaint_profile::{FactEvent, Flags, Value};
-use acquaint_replica::rollups::rollup_of;
+use acquaint_profile::{FactEvent, Flags, Rollup, Value};
 
 use super::Normalized;
 
@@ -16,7 +15,7 @@ pub(super) fn withhold(
     was_refused: impl Fn(&str) -> bool,
 ) -> Result<(), &'static str> {
     let message = &mut one.message.interaction;
-    let Ok(rollup) = rollup_of(message) else { return Ok(()) };
+    let rollup = Rollup::of(message);
     let consents = rollup.consents.entries.iter();
     let doubtful = consents.filter(|(_, entry)| matches!(entry.value, Consent::Doubtful(_)));
     let mut purposes = Vec::from_iter(doubtful.map(|(key, _)| key.subject.as_str()));

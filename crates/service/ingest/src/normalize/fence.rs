@@ -2,18 +2,18 @@
 //!
 //! | message | effect |
 //! |---|---|
-//! | has a mark, which suppresses or is later than any of its times | is rejected |
+//! | has a tombstone, which suppresses or is later than any of its times | is rejected |
 //! | was removed by an erasure, also under a shared identifier | is a duplicate |
-//! | has a mark, and can be of any age | is rejected until the person has returned |
-//! | has a mark, and a grant of unknown age that the person had refused | loses the grant |
-//! | is older than a mark whose identifier is only in its texts | loses the identifier |
+//! | has a tombstone, and can be of any age | is rejected until the person has returned |
+//! | has a tombstone, and a grant of unknown age that the person had refused | loses the grant |
+//! | is older than a tombstone whose identifier is only in its texts | loses the identifier |
 
 use acquaint_api::tracking::{Note, RejectReason, Rejection};
+use acquaint_mentions::{in_texts, remove_from_texts};
 use acquaint_profile::{Flags, Identifier, IdentifierId, Timestamp, WIDE_PURPOSES, purpose_key};
-use acquaint_query::erased::{in_texts, remove_from_texts};
 use acquaint_replica::{Erasures, WorkspaceErasures};
 use acquaint_storage::command::IngestMessage;
-use acquaint_storage::row::Mark;
+use acquaint_storage::row::Tombstone;
 use acquaint_storage::{InteractionId, MessageHash};
 
 use super::time::SenderTime;
@@ -32,8 +32,8 @@ pub(crate) enum Standing {
     NeedsReturn(Vec<Identifier>),
 }
 
-/// An identifier of a message with its mark, and the id under which that is kept.
-type Marked<'m> = (&'m Identifier, IdentifierId, Mark);
+/// An identifier of a message with its tombstone, and the id under which that is kept.
+type Marked<'m> = (&'m Identifier, IdentifierId, Tombstone);
 
 impl Normalizer<'_> {
     /// Applies the erasures and the retention to a message.
@@ -44,16 +44,16 @@ impl Normalizer<'_> {
         mut one: Normalized,
     ) -> Result<(Normalized, Standing), Rejection> {
         let fenced = erasures.read(self.workspace.id, |own| self.fence(own, sent, &mut one));
-        let (fenced, mut refusal) = (fenced.unwrap_or(Ok(Standing::Free)), None);
+        let (fenced, mut rejection) = (fenced.unwrap_or(Ok(Standing::Free)), None);
         if let Err(detail) = fenced {
-            refusal = Some((RejectReason::Erased, detail));
+            rejection = Some((RejectReason::Erased, detail));
         } else if let Some(retention) = &self.workspace.retention
             && expiry::is_expired(self.workspace, retention, &one.message.interaction)
         {
             let interaction = &mut one.message.interaction;
-            // A link may carry a refusal to its customer. The next sweep decides on it.
+            // A link may carry an opt-out to its customer. The next sweep decides on it.
             if !expiry::reduce(self.workspace, interaction) && interaction.identifiers.len() == 1 {
-                refusal =
+                rejection =
                     Some((RejectReason::Expired, "the message is older than the retention period"));
             }
             one.matter_id = None;
@@ -61,16 +61,19 @@ impl Normalizer<'_> {
                 one.notes.push(Note::Reduced);
             }
         }
-        let Some((reason, detail)) = refusal else { return Ok((one, fenced.unwrap_or_default())) };
+        let Some((reason, detail)) = rejection else {
+            return Ok((one, fenced.unwrap_or_default()));
+        };
         let message_id = Some(one.message.interaction.message_id.to_string());
         Err(Rejection { message_id, reason, detail: detail.to_owned() })
     }
 
-    /// Whether a mark rejects a message.
+    /// Whether a tombstone rejects a message.
     pub(crate) fn is_erased(&self, erasures: &Erasures, message: &IngestMessage) -> bool {
         let is_erased = erasures.read(self.workspace.id, |own| {
-            let rejects = |mark: &Mark| mark.rejects(message.interaction.time, message.by_day);
-            self.marked(own, message).iter().any(|(_, _, mark)| rejects(mark))
+            let rejects =
+                |tombstone: &Tombstone| tombstone.rejects(message.interaction.time, message.by_day);
+            self.marked(own, message).iter().any(|(_, _, tombstone)| rejects(tombstone))
         });
         is_erased == Some(true)
     }
@@ -85,7 +88,7 @@ impl Normalizer<'_> {
         let IngestMessage { interaction, anchor, strand, by_day, .. } = &one.message;
         let time = sent.earliest.map_or(interaction.time, |sent| sent.min(interaction.time));
         let mut marked = self.marked(own, &one.message);
-        if marked.iter().any(|(_, _, mark)| mark.rejects(time, *by_day)) {
+        if marked.iter().any(|(_, _, tombstone)| tombstone.rejects(time, *by_day)) {
             return Err("the message names an erased person");
         }
         let id = || InteractionId::of(MessageHash::of(interaction.message_id.as_str()), strand);
@@ -93,18 +96,17 @@ impl Normalizer<'_> {
             return Ok(Standing::Removed);
         }
         // Another customer can log in on the device of an erased person. The id that an import
-        // derives is no device, and is the only mark of a person at a shared address.
-        marked.retain(|(one, _, mark)| *by_day || !mark.is_device || is_derived(one));
+        // derives is no device, and is the only tombstone of a person at a shared address.
+        marked.retain(|(one, _, tombstone)| *by_day || !tombstone.is_device || is_derived(one));
         let mut standing = Standing::Free;
         if sent.is_unknown && !marked.is_empty() {
-            let settled = marked.iter().filter(|(_, _, mark)| !own.is_pending(mark));
+            let settled = marked.iter().filter(|(_, _, tombstone)| !own.is_pending(tombstone));
             standing = Standing::NeedsReturn(settled.map(|(one, ..)| (*one).clone()).collect());
         }
         let ids = Vec::from_iter(marked.into_iter().map(|(_, id, _)| id));
         if !ids.is_empty() {
             erased_grants::withhold(one, |purpose| {
-                // Erasures of earlier releases have the pseudonym of the spelling itself.
-                let mut names = vec![purpose_key(purpose), purpose.to_owned()];
+                let mut names = vec![purpose_key(purpose)];
                 let covers = |wide: &&str| self.workspace.consent_purposes.covers(wide, purpose);
                 names.extend(WIDE_PURPOSES.into_iter().filter(covers).map(purpose_key));
                 let mut pseudonyms = names.iter().map(|name| self.workspace.secret.pseudonym(name));
@@ -122,13 +124,15 @@ impl Normalizer<'_> {
         let ids = identifiers.flat_map(|(one, hashed)| {
             [Some(IdentifierId(hashed.id.0)), self.workspace.matching_id(one)].map(|id| (one, id))
         });
-        ids.filter_map(|(one, id)| Some((one, id?, *own.marks.get(&id?)?))).collect()
+        ids.filter_map(|(one, id)| Some((one, id?, *own.tombstones.get(&id?)?))).collect()
     }
 
     /// Does to a late message of somebody else what the erasure would have done.
     fn clean_texts(&self, own: &WorkspaceErasures, time: Timestamp, one: &mut Normalized) {
         let is_erased = |one: &Identifier| {
-            own.marks.get(&self.workspace.common_id(one)).is_some_and(|mark| time <= mark.time)
+            own.tombstones
+                .get(&self.workspace.common_id(one))
+                .is_some_and(|tombstone| time <= tombstone.time)
         };
         let interaction = &mut one.message.interaction;
         let erased = in_texts(self.workspace, interaction, &is_erased).identifiers;

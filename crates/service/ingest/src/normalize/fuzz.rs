@@ -6,11 +6,11 @@ use acquaint_access::{Memo, StoredExperience, Workspace};
 use acquaint_api::tracking::Message;
 use acquaint_fuzz::Target;
 use acquaint_identity::Trust;
-use acquaint_profile::{Monoid, Namespaces, Region, Timestamp, WorkspaceId, WorkspaceSecret};
-use acquaint_replica::members::FIRST_COMMANDS;
-use acquaint_replica::rollups::rollup_of;
+use acquaint_profile::{
+    Monoid, Namespaces, Region, Rollup, Timestamp, WorkspaceId, WorkspaceSecret,
+};
 use acquaint_sample::{Options, generate};
-use acquaint_storage::command::{AnchorsCommand, Caused, IngestBatch, IngestMessage};
+use acquaint_storage::command::{AnchorsCommand, IngestBatch, IngestMessage};
 use acquaint_storage::row::{OrderSources, QuotasRow};
 use acquaint_storage::{GroupId, codec};
 
@@ -44,23 +44,23 @@ fn workspace() -> Workspace {
         privacy: Arc::default(),
         retention: None,
         undo: None,
-        things: acquaint_access::Things::Possible,
+        has_things: false,
     }
 }
 
 /// A replica must decode what this node encodes, and its rollup must not depend on the order.
 fn check(message: IngestMessage) {
-    let rollup = rollup_of(&message.interaction).expect("the version is known");
+    let rollup = Rollup::of(&message.interaction);
     let (mut twice, mut again) = (rollup.clone(), rollup.clone());
     twice.merge(&rollup);
     again.absorb(rollup);
     assert_eq!(twice, again);
     assert!(message.interaction.time.checked().is_ok(), "{}", message.interaction.time);
     let batch = IngestBatch { workspace: WORKSPACE, messages: vec![message] };
-    let command = AnchorsCommand::Ingest(batch);
-    let bytes = Caused::encode(&command);
-    let decoded = codec::decode::<Caused<AnchorsCommand>>(&bytes).ok();
-    assert_eq!(decoded.map(|caused| codec::encode(&caused)), Some(bytes));
+    let command = AnchorsCommand::Ingest(vec![batch]);
+    let bytes = codec::encode(&command);
+    let decoded = codec::decode::<AnchorsCommand>(&bytes).ok();
+    assert_eq!(decoded.map(|command| codec::encode(&command)), Some(bytes));
 }
 
 #[test]
@@ -90,7 +90,6 @@ fn received_messages() {
         delivery: &Delivery::new(Some("request-1")),
         import_run: None,
         history_ms: 3_600_000,
-        rollup_version: FIRST_COMMANDS,
     };
     Target::new("received messages", corpus, 5_000).test(|input| {
         let Ok(message) = Message::from_text(&String::from_utf8_lossy(input)) else { return false };

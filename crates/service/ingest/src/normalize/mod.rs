@@ -25,6 +25,7 @@ use std::collections::BTreeMap;
 use acquaint_access::Workspace;
 use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::{Message, MessageKind, Note, Recorded, RejectReason, Rejection};
+use acquaint_customer_view::notes;
 use acquaint_identity::Trust;
 use acquaint_profile::reading::{ACCOUNT_IN_CONTEXT, Reading};
 use acquaint_profile::rollup::{self, FactNotTaken};
@@ -32,7 +33,6 @@ use acquaint_profile::{
     Channel, Error as ValueError, Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind,
     MessageId, Strength, Timestamp, Value, strand_id,
 };
-use acquaint_query::notes;
 use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::Causes;
 use acquaint_story::{Due, made_matter_id};
@@ -59,8 +59,6 @@ pub(crate) struct Normalizer<'a> {
     pub(crate) received: Timestamp,
     /// For the ids of messages that have none.
     pub(crate) delivery: &'a Delivery,
-    /// The version of the function from an interaction to its rollup.
-    pub(crate) rollup_version: u16,
     /// The run whose mark the messages get.
     pub(crate) import_run: Option<ImportRun>,
     /// The age at its receipt beyond which a message is history, in milliseconds.
@@ -136,7 +134,7 @@ impl Normalizer<'_> {
             context: values("context", message.context)?,
             source: receipt.source,
             trust: of_interaction(receipt.trust),
-            flags: flags.with_rollup_version(self.rollup_version),
+            flags,
         };
         if let Some(rejection) = receipt.without_thing {
             interaction.identifiers =
@@ -320,7 +318,7 @@ fn event(message: &Message) -> Result<Option<String>, Refused> {
     }
 }
 
-pub(crate) fn of_interaction(trust: Trust) -> acquaint_profile::Trust {
+fn of_interaction(trust: Trust) -> acquaint_profile::Trust {
     match trust {
         Trust::Public => acquaint_profile::Trust::Public,
         Trust::Verified => acquaint_profile::Trust::Verified,

@@ -5,7 +5,7 @@
 //! - A message of an export has them already ([`Recorded`]). They are used unchanged, so that the
 //!   interaction is the same on another node. This needs the scope `restore`.
 
-use acquaint_access::{Scope, Things};
+use acquaint_access::Scope;
 use acquaint_api::tracking::{Message, Recorded, RejectReason};
 use acquaint_identity::Trust;
 use acquaint_profile::{Flags, Form, Identifier, Identifiers, Interaction, Timestamp};
@@ -83,9 +83,8 @@ impl Receipt {
             None => Flags::NONE,
         };
         if things::are_of_thing(normalizer.workspace, &identifiers) {
-            if normalizer.workspace.things == Things::Unsupported || trust != Trust::Server {
-                let detail = "a message without a customer needs the trust `server`, and version \
-                              0.3.0 on every node";
+            if trust != Trust::Server {
+                let detail = "a message without a customer needs the trust `server`";
                 return Err((RejectReason::MissingIdentifier, detail.to_owned()));
             }
             flags |= Flags::BY_ID;
@@ -142,8 +141,8 @@ fn identifiers(normalizer: &Normalizer<'_>, texts: &[String]) -> Result<Identifi
         .map_err(invalid(RejectReason::InvalidIdentifier))
 }
 
-/// Whether release 25b63bb could store the value. It knew fewer placeholders, and removed less from
-/// addresses and numbers.
+/// Whether a store can have the value. An identifier keeps its spelling for ever, also when the
+/// list of placeholders grows, or more is removed from new addresses and numbers.
 fn was_canonical(
     form: Form,
     value: &str,

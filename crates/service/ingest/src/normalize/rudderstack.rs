@@ -5,7 +5,7 @@ use acquaint_profile::Namespaces;
 use serde_json::{Map, Value, json};
 
 /// Copies the lists of `context.consentManagement` into `context.consent.categoryPreferences`, from
-/// which every release reads consents. Of two contradictory entries, the refusal holds.
+/// which consents are read. Of two contradictory entries, the opt-out holds.
 pub(crate) fn with_consents(mut message: Message) -> Message {
     // An exported message states what it stated at its first receipt.
     let lists = message.context.get("consentManagement").filter(|_| message.recorded.is_none());

@@ -16,7 +16,7 @@
 //! - Only a consent can have a day without a time. It has no zone either, so an opt-out counts when
 //!   the day has ended everywhere. A grant counts at its start in UTC, and is doubtful.
 //! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
-//!   future gets a flag, and lifts no refusal.
+//!   future gets a flag, and lifts no opt-out.
 
 use acquaint_api::tracking::Message;
 use acquaint_profile::reading::Aliases;
@@ -70,7 +70,7 @@ pub(crate) fn resolve(
     };
     let sent = read(&message.sent_at);
     let mut given = read(&message.timestamp);
-    if consents.has_refusal && !consents.has_grant {
+    if consents.has_opt_out && !consents.has_grant {
         given = given.map(|given| given.max(opt_out_time(message, aliases).unwrap_or(given)));
     }
     let original = read(&message.original_timestamp);
@@ -80,7 +80,7 @@ pub(crate) fn resolve(
     let delay = sent.map_or(0, |sent| received.0.saturating_sub(sent.0));
     let is_prompt = delay.saturating_abs() <= CLOCK_TOLERANCE_MS;
     // A clock that is a little slow would put an opt-out before the grant that it ends.
-    let is_slow_opt_out = consents.are_live && consents.has_refusal && delay > CONSENT_TOLERANCE_MS;
+    let is_slow_opt_out = consents.are_live && consents.has_opt_out && delay > CONSENT_TOLERANCE_MS;
     let is_clock_wrong = (!is_prompt || is_slow_opt_out) && (delay < 0 || !is_queued(message));
     let mut time = stated.unwrap_or(received);
     if stated.is_some() && !is_final && is_clock_wrong {
@@ -88,7 +88,7 @@ pub(crate) fn resolve(
         flags |= Flags::TIME_CORRECTED;
     }
     // An earlier time would only weaken an opt-out.
-    if stated.is_none() && (consents.has_grant || !consents.has_refusal) {
+    if stated.is_none() && (consents.has_grant || !consents.has_opt_out) {
         time = Timestamp(time.0 - i64::from(retry_ms));
     }
     let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
@@ -118,7 +118,7 @@ fn opt_out_time(message: &Message, aliases: &Aliases) -> Option<Timestamp> {
 fn consent_on_day(message: &Message, consents: &Consents, received: Timestamp) -> Option<Resolved> {
     let day = message.timestamp.as_ref().filter(|_| consents.has_any())?;
     let start = readable(&format!("{day}T00:00:00Z"))?;
-    let time = if consents.has_refusal { Timestamp(start.0 + DAY_END_MS) } else { start };
+    let time = if consents.has_opt_out { Timestamp(start.0 + DAY_END_MS) } else { start };
     let flags = if consents.has_grant { Flags::TIME_DOUBTFUL } else { Flags::NONE };
     Some(Resolved { time: time.min(received), flags })
 }

@@ -3,10 +3,10 @@
 
 use acquaint_access::{Caller, Disclosure, Scope, Workspace};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{Depth, ReadContext};
 use acquaint_error::Error;
 use acquaint_profile::reading::{CONVERSATION_IDS, MatterKind, MatterStep, Reading, Role, Shelf};
 use acquaint_profile::{Interaction, Timestamp, Value};
-use acquaint_query::{Depth, ReadContext};
 use acquaint_story::{Matter, Report, Story, made_matter_id};
 
 use crate::Ingest;
@@ -41,7 +41,7 @@ impl Ingest {
         let key = key.clone();
         let follows = caller.follows_claims(workspace);
         let read = move |view: &ReadContext<'_>| story(view, &key, follows, Shelf::Matters);
-        let mut known = self.query.read_for_write(caller, read).await?.matters;
+        let mut known = self.reads.read_for_write(caller, read).await?.matters;
         known.retain(|matter| matter.kind == kind);
         let named = Matter::named_by(&report, known.iter());
         let matter = named.as_ref().and_then(|id| {
@@ -87,7 +87,7 @@ impl Ingest {
         let (member, id, key) = (property.given.to_owned(), id.into_owned(), key.clone());
         let follows = caller.follows_claims(workspace);
         let read = move |view: &ReadContext<'_>| story(view, &key, follows, Shelf::Contacts);
-        for one in self.query.read_for_write(caller, read).await?.conversations {
+        for one in self.reads.read_for_write(caller, read).await?.conversations {
             let Some(own) = one.id.and(one.keys.into_iter().next()) else { continue };
             let is_pseudonym = workspace.masked_id(&own) == id;
             if is_pseudonym || own == id {

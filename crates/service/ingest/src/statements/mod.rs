@@ -8,25 +8,25 @@
 //! - Everything is checked before the first interaction is proposed.
 //! - A statement is an interaction with one identifier, so it links nothing.
 
+mod address_links;
 mod as_customer;
-mod kept_refusals;
+mod copying;
 mod matters;
-mod passing;
+mod opt_out;
 mod plan;
-mod refusals;
 mod repetition;
+mod stored_opt_out;
 
 use std::sync::Arc;
 
 use acquaint_access::{Caller, Scope};
-use acquaint_api::profiles::{PreferenceBody, PreferencesBody, StatedBody, StatementRequest};
+use acquaint_api::profiles::{PreferenceBody, StatedBody, StatementRequest};
 use acquaint_api::tracking::{Message, Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{Addressee, Holders, ReadContext, SharersPage};
 use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{Browser, FactEvent, Flags, Identifier, Identifiers, Interaction, Trust};
-use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext, SharersPage};
-use acquaint_replica::rollups;
 use futures::future::BoxFuture;
 use serde_json::json;
 
@@ -39,9 +39,10 @@ use crate::options::{Attempt, IngestOptions};
 use plan::{LOGIN, NoEffect, Plan};
 use repetition::Call;
 
-pub(crate) use kept_refusals::AddressLink;
-pub use kept_refusals::{lasting_copies, stored_copies};
-pub(crate) use refusals::Refusal;
+pub(crate) use address_links::AddressLink;
+pub(crate) use copying::OwedCopies;
+pub(crate) use opt_out::OptOut;
+pub use stored_opt_out::{CopyCursor, StoredOptOut, lasting_copies};
 
 /// The detail of a statement under a key that only claims its customer.
 const CLAIMED: &str =
@@ -53,7 +54,7 @@ struct Receivers {
     first: Addressee,
     /// Whether the statement creates this customer.
     is_new: bool,
-    /// The further customers of the address of a refusal.
+    /// The further customers of the address of an opt-out.
     others: Vec<Addressee>,
     /// The number of all its customers, if it is shared or claimed, and one page has them.
     customers: Option<usize>,
@@ -61,7 +62,7 @@ struct Receivers {
     omission: Option<String>,
     /// The further customers of a crowd.
     next: Option<SharersPage>,
-    /// The address of a refusal that holds for all its customers.
+    /// The address of an opt-out that holds for all its customers.
     address: Option<Identifiers>,
     /// The browser of an unproved decision that is stored under another identifier.
     browser: Option<Browser>,
@@ -96,7 +97,7 @@ impl Receivers {
         }
     }
 
-    /// The receivers of a refusal by an address.
+    /// The receivers of an opt-out by an address.
     fn all(address: Addressee, Holders { owner, others, omission, next }: Holders) -> Self {
         let is_plain = owner.is_some() && others.is_empty();
         let customers =
@@ -145,7 +146,6 @@ impl Ingest {
             delivery: &Delivery::of(attempt),
             import_run: None,
             history_ms: self.local.config().experience.history_ms(),
-            rollup_version: rollups::version_of_new(self.local.store())?,
         };
         let mut draft = draft(&normalizer, &key, request)?;
         let renamed = draft.event.as_ref().filter(|event| **event != request.event);
@@ -158,12 +158,12 @@ impl Ingest {
         let (own_key, own_draft) = (key.clone(), draft.clone());
         let call = Call::new(attempt, &key, request);
         let own_call = call.clone();
-        // A refusal reaches the customer whoever has sent it.
+        // An opt-out reaches the customer whoever has sent it.
         let needs_proof = caller.demands_proof() && !draft.is_refusal();
         let read = move |context: &ReadContext<'_>| {
             if needs_proof && context.is_unproved(&own_key)? {
-                let message = "nothing proves that the key belongs to its customer: only a \
-                               refusal can be stated, or the page sends the event itself";
+                let message = "nothing proves that the key belongs to its customer: only an \
+                               opt-out can be stated, or the page sends the event itself";
                 return Err(Error::refused(ErrorCode::Forbidden, message));
             }
             let receivers = receivers(context, &own_key, &own_draft, creates)?;
@@ -171,7 +171,7 @@ impl Ingest {
             let earlier = own_call.earlier(context, &own_draft, &receivers.first.identifiers)?;
             Ok((receivers, earlier))
         };
-        let (receivers, earlier) = self.query.read_for_write(caller, read).await?;
+        let (receivers, earlier) = self.reads.read_for_write(caller, read).await?;
         draft.trust = receivers.trust_of(&draft);
         let Receivers { first, is_new, others, customers, omission, next, address, browser } =
             receivers;
@@ -194,7 +194,7 @@ impl Ingest {
             plan.add_address(address);
         }
         let crowd = next.and_then(|page| {
-            Some(Refusal::of_any(&workspace, 0, plan.interactions.first()?)?.continued_at(page))
+            Some(OptOut::of_any(&workspace, 0, plan.interactions.first()?)?.continued_at(page))
         });
         let replaced = self.visible_preferences(caller, &key, &plan.replaced).await;
         let mut report =
@@ -203,9 +203,15 @@ impl Ingest {
             let message = "the key names an erased person: nothing is stored";
             return Err(Error::refused(ErrorCode::IdentifierBlocked, message));
         }
-        if let Some(refusal) = crowd {
-            Box::pin(self.pass_on(caller, &normalizer, vec![refusal], &mut permit, &mut report))
-                .await?;
+        if let Some(opt_out) = crowd {
+            Box::pin(self.copy_to_holders(
+                caller,
+                &normalizer,
+                vec![opt_out],
+                &mut permit,
+                &mut report,
+            ))
+            .await?;
         }
         // A public key must not learn who is a customer.
         let is_told = !caller.is_public();
@@ -244,13 +250,7 @@ impl Ingest {
             return Vec::new();
         }
         // A refused lookup is no reason to refuse the statement.
-        let read = async {
-            let options = LookupOptions::new(Some(["preferences", "consents"]), false, 0).ok()?;
-            let json = self.query.lookup(caller, key, &options).await.ok()?;
-            serde_json::from_slice::<PreferencesBody>(&self.query.reduce_for_parsing(json).ok()?)
-                .ok()
-        };
-        let mut visible = read.await.unwrap_or_default().preferences;
+        let mut visible = (self.look_up_preferences)(caller, key).await.unwrap_or_default();
         visible.retain(|body| wanted.iter().any(|one| one.is(body)));
         visible
     }
@@ -305,7 +305,7 @@ fn draft(
     let (mut draft, _) =
         normalizer.interaction(message, 0).map_err(|(_, detail)| invalid(detail))?;
     draft.identifiers = identifiers.filter(|_| !is_login).unwrap_or(draft.identifiers);
-    draft.flags = Flags::NONE.with_rollup_version(normalizer.rollup_version);
+    draft.flags = Flags::NONE;
     let aliases = &normalizer.workspace.story.aliases;
     if matches!(Reading::of(&draft, aliases).role, Role::Order(_)) {
         draft.event = Some(format!("Note: {}", request.event));

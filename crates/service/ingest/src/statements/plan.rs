@@ -2,16 +2,16 @@
 
 use acquaint_api::profiles::PreferenceBody;
 use acquaint_api::tracking::Note;
+use acquaint_customer_view::Addressee;
 use acquaint_error::Error;
 use acquaint_profile::rollup::{
     CONSENTS_MAX, Consent, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
     facts_not_taken,
 };
 use acquaint_profile::{
-    Identifiers, Interaction, MARKETING, MessageId, Monoid, Profile, Timestamp, Value, same_purpose,
+    Identifiers, Interaction, MARKETING, MessageId, Monoid, Profile, Rollup, Timestamp, Value,
+    same_purpose,
 };
-use acquaint_query::Addressee;
-use acquaint_replica::rollups::rollup_of;
 
 /// The namespace of `userId`.
 pub(super) const LOGIN: &str = "user_id";
@@ -82,7 +82,7 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// Keeps the refusal of the first customer under its address too, for later customers.
+    /// Keeps the opt-out of the first customer under its address too, for later customers.
     pub(super) fn add_address(&mut self, address: &Identifiers) {
         if let Some(first) = self.interactions.first().filter(|one| one.identifiers != *address) {
             let copy = Interaction { identifiers: address.clone(), ..first.clone() };
@@ -93,7 +93,7 @@ impl Plan {
     /// Adds the interactions for one customer.
     pub(super) fn add(&mut self, draft: &Interaction, addressee: &Addressee) -> Result<(), Error> {
         let mut own = Interaction { identifiers: addressee.identifiers.clone(), ..draft.clone() };
-        let mut stated = rollup_of(draft)?;
+        let mut stated = Rollup::of(draft);
         if let Some((key, entry)) = stated.consents.entries.pop_first() {
             self.note_expiry(entry.value.expires(), draft);
             self.add_consent(&mut own, &key, addressee)
@@ -127,7 +127,7 @@ impl Plan {
             self.no_effect = Some(NoEffect::Superseded);
         }
         let mut after = before.clone();
-        after.rollup.absorb(rollup_of(self.push(own.clone()))?);
+        after.rollup.absorb(Rollup::of(self.push(own.clone())));
         let is_copied = own.is_refusal();
         for place in addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers) {
             self.push(Interaction { identifiers: place.clone(), ..own.clone() });
@@ -183,12 +183,12 @@ impl Plan {
             own = respelled(own, &latest.subject);
         }
         let mut after = before.clone();
-        after.rollup.absorb(rollup_of(self.push(own.clone()))?);
+        after.rollup.absorb(Rollup::of(self.push(own.clone())));
         let is_stated = key.subject.origin == Origin::Stated;
         if is_stated && own.properties.get("removed") == Some(&Value::Bool(true)) {
             // The inferred value would otherwise take the place of the stated one.
             let event = Some("Preference Inferred".to_owned());
-            after.rollup.absorb(rollup_of(self.push(Interaction { event, ..own.clone() }))?);
+            after.rollup.absorb(Rollup::of(self.push(Interaction { event, ..own.clone() })));
         }
         let (old, mut new) = (before.preferences(at), after.preferences(at));
         new.retain(|held| held.subject.folded() == topic);
@@ -234,7 +234,7 @@ impl Plan {
     }
 }
 
-/// A copy of a refusal as one that holds for all customers of the address that is its anchor.
+/// A copy of an opt-out as one that holds for all customers of the address that is its anchor.
 pub(super) fn under_address(copy: Interaction) -> Interaction {
     let origin = copy.message_id.as_str().as_bytes();
     Interaction { message_id: MessageId::derived_as(MessageId::ADDRESS_COPY, origin), ..copy }

@@ -6,9 +6,9 @@
 
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::StatementRequest;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{Identifiers, Interaction, MessageId, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::SeenRow;
 use acquaint_storage::{Key, MessageHash, Read, Slot};
 

@@ -146,12 +146,12 @@ impl Lifecycle {
         self.fence(workspace, &rows).await?;
         self.settle(workspace).await?;
         if rows.iter().any(|row| !row.is_planned) {
-            let marks =
+            let tombstones =
                 |rows: &[ErasureRow]| rows.iter().map(|row| row.plan.own.len()).sum::<usize>();
-            let before = marks(&rows);
+            let before = tombstones(&rows);
             rows = self.complete_plans(workspace, rows).await?;
-            // The next round fences new marks, or reads the plans of another leader.
-            if !self.save(&mut rows).await? || marks(&rows) > before {
+            // The next round fences new tombstones, or reads the plans of another leader.
+            if !self.save(&mut rows).await? || tombstones(&rows) > before {
                 return Ok(None);
             }
         }
@@ -201,7 +201,7 @@ impl Lifecycle {
                 let time = *row.progress.answers.get_or_insert(now().max(row.time));
                 if is_searched {
                     row.progress.search.finish(time);
-                } else if row.progress.search == TextSearch::Unrecorded {
+                } else if row.progress.search == TextSearch::Waiting {
                     row.progress.search = TextSearch::Open(0);
                 }
                 milestones.apply(&self.backup, &mut row.progress);
@@ -235,22 +235,22 @@ impl Lifecycle {
         .await
     }
 
-    /// Gives the present marks of these erasures to every anchors group.
+    /// Gives the present tombstones of these erasures to every anchors group.
     pub(super) async fn fence(
         &self,
         workspace: WorkspaceId,
         rows: &[ErasureRow],
     ) -> Result<(), Error> {
-        // The marks in memory change before the applied index does.
+        // The tombstones in memory change before the applied index does.
         self.local.barrier().await?;
         let index = self.local.group(GroupId::Registry)?.applied();
-        let marks = self.local.workspaces().erasures().read(workspace, |own| {
-            let marks = rows.iter().flat_map(ErasureRow::marks);
-            marks
-                .filter_map(|(id, _)| Some(((workspace, id), (index, *own.marks.get(&id)?))))
+        let tombstones = self.local.workspaces().erasures().read(workspace, |own| {
+            let tombstones = rows.iter().flat_map(ErasureRow::tombstones);
+            tombstones
+                .filter_map(|(id, _)| Some(((workspace, id), (index, *own.tombstones.get(&id)?))))
                 .collect()
         });
-        let command = AnchorsCommand::Fence(FenceRow(marks.unwrap_or_default()));
+        let command = AnchorsCommand::Fence(FenceRow(tombstones.unwrap_or_default()));
         let groups = self.local.replica().anchors_groups();
         try_join_all(groups.map(|group| self.local.propose(group, &command))).await.map(drop)
     }

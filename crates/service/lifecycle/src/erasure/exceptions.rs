@@ -15,25 +15,20 @@ const MODEL: &str = "The workspace sends or has sent texts of customers to a lan
 const BLOCKS: &str = "Disk blocks that the file system has freed are not overwritten.";
 const FORGOTTEN: &str = "Unless its identifier is suppressed, a later message begins a new profile. So does a repeated message that has neither an id nor a time.";
 const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person. So are those that only revoked evidence links to the person, unless the erasure has marked them.";
-
-/// For a plan without a survey.
-const NO_TEXTS: &str = "Texts that others wrote are not searched: messages and facts about other customers, blocked values in identity rules, and conditions of segments.";
 const OF_OPERATORS: &str = "Texts that operators wrote are not searched: facts about other customers, blocked values in identity rules, and conditions of segments.";
 const SEARCHED: &str = "The properties and texts of other messages are searched only for the email addresses and phone numbers that the request names or a server has sent. Names, postal addresses and logins in them are not found. A phone number is found only in a member with `phone`, `mobile` or `tel` in its name.";
-const REFUSALS: &str = "Keyed hashes of refused purposes are kept, if there are any, so that a grant of unknown age does not lift a refusal.";
+const OPT_OUTS: &str = "Keyed hashes of refused purposes are kept, if there are any, so that a grant of unknown age does not lift a refusal.";
 const LAGGING: &str = "A node that is cut off shows the person for up to a minute, and later only to reads that accept older data. A search index that is far behind counts the person until it has caught up.";
 
 const UNCOUNTED_TEXTS: &str = "This preview does not count the messages that have the person only among their properties or in a text. The erasure removes those of a guest, and takes the address out of the others.";
 const UNCOUNTED_REVOKED: &str = "This preview has read only a part of the revoked messages. The erasure reads all, and its receipt counts them.";
 
-/// The exceptions of a plan. `forgets` is whether one of its marks is no suppression.
+/// The exceptions of a plan. `forgets` is whether one of its tombstones is no suppression.
 pub(super) fn of_plan(plan: &ErasurePlan, forgets: bool, namespaces: &Namespaces) -> Vec<String> {
-    let texts = if plan.survey.is_some() { OF_OPERATORS } else { NO_TEXTS };
-    let general = [HASHES, COPIES, texts, BLOCKS].into_iter();
+    let general = [HASHES, COPIES, OF_OPERATORS, BLOCKS].into_iter();
     let general =
         general.chain(forgets.then_some(FORGOTTEN)).chain((plan.shared > 0).then_some(SHARED));
-    let surveyed = plan.survey.iter().flat_map(|survey| of_survey(survey, namespaces));
-    general.map(str::to_owned).chain(surveyed).collect()
+    general.map(str::to_owned).chain(of_survey(&plan.survey, namespaces)).collect()
 }
 
 /// The exception of a workspace in which annotation has been on.
@@ -62,7 +57,7 @@ fn of_survey(survey: &ErasureSurvey, namespaces: &Namespaces) -> Vec<String> {
     if survey.lacks_messages {
         sentences.push(format!("The ledger has the hashes of the latest {ERASURE_MESSAGES_MAX} messages. After a restore to a time before the others, a replay of these is rejected only by their times."));
     }
-    sentences.extend([REFUSALS, LAGGING].map(str::to_owned));
+    sentences.extend([OPT_OUTS, LAGGING].map(str::to_owned));
     sentences
 }
 

@@ -9,10 +9,10 @@ use acquaint_storage::row::ErasurePlan;
 /// A strand with its anchor.
 pub(super) type Strand = (IdentifierId, StrandId);
 
-/// The marks and the parts of a plan.
+/// The tombstones and the parts of a plan.
 pub(super) struct Extent {
     /// The ids that all spellings of the person's identifiers have in common.
-    pub(super) marks: BTreeSet<IdentifierId>,
+    pub(super) tombstones: BTreeSet<IdentifierId>,
     /// Those of them that the request names or a server has sent, except for devices.
     pub(super) proven: BTreeSet<IdentifierId>,
     parts: BTreeMap<(IdentifierId, Option<StrandId>), Vec<Scope>>,
@@ -20,17 +20,17 @@ pub(super) struct Extent {
 
 impl Extent {
     pub(super) fn of(plan: &ErasurePlan) -> Self {
-        let (mut marks, mut proven) = (BTreeSet::new(), BTreeSet::new());
+        let (mut tombstones, mut proven) = (BTreeSet::new(), BTreeSet::new());
         for (id, own) in &plan.own {
             let common = own.matching_key.unwrap_or(*id);
-            marks.insert(common);
+            tombstones.insert(common);
             proven.extend((own.is_suppressible && !own.is_device).then_some(common));
         }
         let mut parts = BTreeMap::<_, Vec<_>>::new();
         for part in &plan.parts {
             parts.entry((part.anchor, part.strand)).or_default().push(part.scope.clone());
         }
-        Self { marks, proven, parts }
+        Self { tombstones, proven, parts }
     }
 
     /// Whether the person has any days of a strand.

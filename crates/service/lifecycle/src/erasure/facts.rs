@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Workspace;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, Reader, RowPrefix, RowValue, SourceId, Statement};
 use acquaint_profile::{Identifier, IdentifierId, StrandId};
-use acquaint_query::ReadContext;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::{ErasurePlan, ErasureRow};
 
@@ -29,8 +29,8 @@ pub(super) struct Facts {
 impl Facts {
     pub(super) fn read(context: &ReadContext<'_>, erasures: &[ErasureRow]) -> Result<Self, Error> {
         let mut facts = Self::default();
-        let marks: BTreeSet<_> =
-            erasures.iter().flat_map(ErasureRow::marks).map(|(id, _)| id).collect();
+        let tombstones: BTreeSet<_> =
+            erasures.iter().flat_map(ErasureRow::tombstones).map(|(id, _)| id).collect();
         rows::each_of_graph(context, RowPrefix::Facts, |_, row| {
             let RowValue::Fact(row) = row else { return Ok(()) };
             let subjects = Subjects::of(context.workspace, &row.fact);
@@ -38,7 +38,7 @@ impl Facts {
                 facts.erased.push(row.fact.id);
             } else {
                 for (id, name) in subjects.identifiers {
-                    if marks.contains(&id) {
+                    if tombstones.contains(&id) {
                         facts.later.push((row.fact.id, name));
                     }
                 }
@@ -59,7 +59,7 @@ impl Facts {
     }
 
     /// The facts to erase, once the graph has the removal of the messages. A later fact stays only
-    /// if the person has returned. Otherwise it was stated before the marks were in force.
+    /// if the person has returned. Otherwise it was stated before the tombstones were in force.
     pub(super) fn erased(self, context: &ReadContext<'_>) -> Result<BTreeSet<FactId>, Error> {
         let mut erased = BTreeSet::from_iter(self.erased);
         for (fact, identifier) in self.later {

@@ -58,7 +58,7 @@ impl Lifecycle {
     ) -> Result<BTreeSet<StrandPlace>, Error> {
         // The copy comes first. After a crash it is a duplicate.
         for (group, messages) in self.by_group(found.moved, |message| message.anchor) {
-            let command = AnchorsCommand::Ingest(IngestBatch { workspace, messages });
+            let command = AnchorsCommand::Ingest(vec![IngestBatch { workspace, messages }]);
             if !matches!(self.local.propose(group, &command).await?, AnchorsOutcome::Ingested(_)) {
                 let message = format!("{group} has refused a moved message");
                 return Err(Error::Unavailable { message });

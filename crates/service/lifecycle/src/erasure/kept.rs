@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, Scope, StrandId};
 use acquaint_profile::Identifier;
-use acquaint_query::ReadContext;
 use acquaint_storage::KeyRange;
 use acquaint_storage::row::{ErasedPart, ErasurePlan, KeptIdentifier, StrandRow};
 
@@ -27,11 +27,12 @@ pub(super) fn find(
     let (mut seen, removed) = of_messages(context, plan)?;
     let certain: BTreeSet<_> = doubtful.keys().chain(&revoked.elsewhere).copied().collect();
     seen.extend(doubtful);
-    let (marks, mut own, mut kept) = (Extent::of(plan).marks, BTreeSet::new(), Vec::new());
+    let (tombstones, mut own, mut kept) =
+        (Extent::of(plan).tombstones, BTreeSet::new(), Vec::new());
     for id in plan.own.keys() {
         own.extend(rows::vertex_of(context, *id)?);
     }
-    for (id, identifier) in seen.into_iter().filter(|(id, _)| !marks.contains(id)) {
+    for (id, identifier) in seen.into_iter().filter(|(id, _)| !tombstones.contains(id)) {
         let place = context.place_in_graph(&identifier);
         let Some((rank, vertex)) = place.filter(|(_, vertex)| !own.contains(vertex)) else {
             continue;

@@ -2,8 +2,8 @@
 //! would join that customer.
 
 use acquaint_access::Workspace;
+use acquaint_mentions::remove_from_texts;
 use acquaint_profile::{Identifier, IdentifierId, Identifiers, Strength, strand_id};
-use acquaint_query::erased::remove_from_texts;
 use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::{Causes, InteractionRow};
 

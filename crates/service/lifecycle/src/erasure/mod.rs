@@ -6,6 +6,7 @@ mod exceptions;
 mod extent;
 pub(crate) mod facts;
 mod found;
+mod holders;
 mod kept;
 mod mention;
 pub(crate) mod plan;
@@ -29,11 +30,10 @@ use acquaint_api::erasure::{
 };
 use acquaint_api::limits::{ERASURE_ID_BYTES_MAX, ERASURE_KEYS_MAX};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{ReadContext, page_size, profile_key};
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, WorkspaceId};
-use acquaint_query::{ReadContext, page_size, profile_key};
-use acquaint_replica::proposals;
-use acquaint_storage::row::{ErasureProgress, ErasureRow, ErasureSurvey};
+use acquaint_storage::row::{ErasureProgress, ErasureRow};
 use acquaint_storage::{Key, NameHash, Read};
 
 use self::plan::Person;
@@ -78,9 +78,11 @@ impl Lifecycle {
                 .own
                 .get(&id)
                 .map(|own| if own.is_suppressible { request.mode } else { ErasureMode::Forget }),
-            has_fact: plan.survey.as_ref().is_some_and(|survey| {
-                survey.kept.get(&workspace.common_id(&name)).is_some_and(|kept| kept.has_fact)
-            }),
+            has_fact: plan
+                .survey
+                .kept
+                .get(&workspace.common_id(&name))
+                .is_some_and(|kept| kept.has_fact),
         });
         Ok(ErasurePreviewBody {
             profiles: plan.profiles.iter().map(|id| ProfileId(*id).to_string()).collect(),
@@ -177,7 +179,7 @@ impl Lifecycle {
                 Vec::from_iter(places.take(limit + 1).map(|(_, id)| Key::Erasure { workspace, id }))
             });
             let keys = keys.unwrap_or_default();
-            self.query.read_for_write(caller, move |context| page(context, &keys, limit)).await
+            self.reads.read_for_write(caller, move |context| page(context, &keys, limit)).await
         };
         self.audit.audited_read(&without_reason(caller), Action::ReadErasures, read).await
     }
@@ -231,16 +233,12 @@ impl Lifecycle {
 
     async fn person(&self, caller: &Caller, keys: Vec<ProfileKey>) -> Result<Person, Error> {
         self.local.catch_up().await?;
-        let read = self.query.read_for_write(caller, move |context| {
+        let read = self.reads.read_for_write(caller, move |context| {
             let mut person = Person::of(context, &keys)?;
             survey::of_request(context, &mut person)?;
             Ok(person)
         });
-        let mut person = read.await?;
-        if proposals::allowed(self.local.store())? < ErasureSurvey::COMMANDS {
-            person.plan.survey = None;
-        }
-        Ok(person)
+        read.await
     }
 
     async fn stored(&self, workspace: WorkspaceId, id: &str) -> Result<Option<ErasureRow>, Error> {

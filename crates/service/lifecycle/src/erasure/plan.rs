@@ -12,15 +12,14 @@ use std::ops::ControlFlow;
 use acquaint_access::{Workspace, now};
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{Reach, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::{
     Day, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue, Scope, Trust,
 };
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
-use acquaint_query::{Reach, ReadContext};
 use acquaint_storage::row::{
-    Claimants, ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
-    OwnIdentifier,
+    Claimants, ErasedPart, ErasurePlan, ErasureRow, InteractionRow, KeptIdentifier, OwnIdentifier,
 };
 use acquaint_storage::{Key, Order, Read};
 
@@ -89,9 +88,8 @@ impl Person {
         }
         person.find_own(context, &BTreeSet::new())?;
         plan.parts.extend(person.plan.parts);
-        if let (Some(known), Some(new)) = (&mut plan.survey, person.plan.survey) {
-            known.refusals.extend(new.refusals);
-        }
+        plan.survey.opt_outs.extend(person.plan.survey.opt_outs);
+        plan.survey.lacks_opt_outs |= person.plan.survey.lacks_opt_outs;
         for (id, own) in person.plan.own {
             plan.own.entry(id).or_insert(own);
         }
@@ -100,7 +98,7 @@ impl Person {
 
     fn new() -> Self {
         let (names, held) = (BTreeMap::new(), BTreeMap::new());
-        let plan = ErasurePlan { survey: Some(ErasureSurvey::default()), ..ErasurePlan::default() };
+        let plan = ErasurePlan::default();
         let (unknown, claimants) = (Vec::new(), Claimants::default());
         Self { plan, names, unknown, time: now(), lacks_revoked: false, claimants, held }
     }
@@ -141,7 +139,7 @@ impl Person {
         if !self.plan.profiles.insert(IdentifierId(profile.canonical.0)) {
             return Ok(());
         }
-        self.add_refusals(context, profile)?;
+        self.add_opt_outs(context, profile)?;
         let claimants = context.claimants(profile, |_| true, CLAIMS_MAX)?;
         for named in [&claimants, &reach.claims] {
             self.claimants.open.extend(named.ids.iter().map(|id| IdentifierId(id.0)));
@@ -178,7 +176,7 @@ impl Person {
         Ok(())
     }
 
-    fn add_refusals(
+    fn add_opt_outs(
         &mut self,
         context: &ReadContext<'_>,
         profile: &ProfileView,
@@ -187,7 +185,8 @@ impl Person {
         let refused = consents.entries.iter().filter(|(_, one)| !one.value.is_granted(self.time));
         let keys = refused.map(|(key, _)| acquaint_profile::purpose_key(&key.subject));
         let purposes = keys.map(|key| context.workspace.secret.pseudonym(&key));
-        self.plan.survey.get_or_insert_default().refusals.extend(purposes);
+        self.plan.survey.opt_outs.extend(purposes);
+        self.plan.survey.lacks_opt_outs |= consents.truncated;
         Ok(())
     }
 
@@ -239,7 +238,7 @@ impl Person {
             }
         }
         let shared = self.names.iter().filter(|(id, _)| !self.plan.own.contains_key(id));
-        self.plan.survey.get_or_insert_default().kept.extend(shared.map(|(_, (rank, name))| {
+        self.plan.survey.kept.extend(shared.map(|(_, (rank, name))| {
             (context.workspace.common_id(name), KeptIdentifier { rank: *rank, has_fact: false })
         }));
         Ok(())

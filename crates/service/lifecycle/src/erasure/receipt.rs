@@ -4,9 +4,9 @@ use acquaint_access::now;
 use acquaint_api::erasure::{
     ErasureBody, ErasureCounts, ErasureMode, ErasureNodeBody, ErasureStatus, ErasureStepBody,
 };
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{Namespaces, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::{BackupRow, ErasurePlan, ErasureProgress, ErasureRow};
 use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;
@@ -139,8 +139,11 @@ impl Receipts {
 }
 
 fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody], namespaces: &Namespaces) -> Vec<String> {
-    let general =
-        of_plan(&row.plan, row.marks().any(|(_, mark)| mark.suppressions == 0), namespaces);
+    let general = of_plan(
+        &row.plan,
+        row.tombstones().any(|(_, tombstone)| tombstone.suppressions == 0),
+        namespaces,
+    );
     let removed = nodes.iter().filter(|node| node.removed).map(|ErasureNodeBody { node, .. }| {
         format!("Node {node} left the cluster before its scrub. Its data directory can still have the person.")
     });

@@ -18,15 +18,15 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Day, EvidenceIdentifier, Fact, FactId, RowPrefix, Scope};
+use acquaint_mentions::in_texts;
 use acquaint_profile::{Identifier, IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
-use acquaint_query::erased::in_texts;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::command::{Edit, HoldChange, IdentityCommand, StrandPlace};
 use acquaint_storage::row::{
-    ErasedPart, ErasureRow, Hold, InteractionRow, Mark, Selection, StrandRow, Sweep,
+    ErasedPart, ErasureRow, Hold, InteractionRow, Selection, StrandRow, Sweep, Tombstone,
 };
 use acquaint_storage::{Key, KeyRange, Order};
 
@@ -56,7 +56,7 @@ struct Plans {
     erasures: Vec<ErasureRow>,
     /// The parts, each with the time of its erasure.
     parts: BTreeMap<Place, Vec<(ErasedPart, Timestamp)>>,
-    marks: BTreeMap<IdentifierId, Vec<Mark>>,
+    tombstones: BTreeMap<IdentifierId, Vec<Tombstone>>,
     /// The marked anchors that also have interactions of others.
     mixed: BTreeSet<IdentifierId>,
     /// The identifiers that leave the texts of others, each with the time of its erasure.
@@ -222,7 +222,8 @@ impl Lifecycle {
 
 impl Plans {
     fn new(local: &Arc<LocalReplica>, erasures: Vec<ErasureRow>) -> Self {
-        let (mut parts, mut marks) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
+        let (mut parts, mut tombstones) =
+            (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
         let (mut mixed, mut searched) = (BTreeSet::new(), BTreeMap::new());
         for row in &erasures {
             // The rows are in the order of their times.
@@ -230,18 +231,19 @@ impl Plans {
             for part in &row.plan.parts {
                 parts.entry((part.anchor, part.strand)).or_default().push((part.clone(), row.time));
             }
-            row.marks().for_each(|(id, mark)| marks.entry(id).or_default().push(mark));
+            row.tombstones()
+                .for_each(|(id, tombstone)| tombstones.entry(id).or_default().push(tombstone));
             mixed.extend(
                 row.plan.own.iter().filter(|(_, own)| own.anchors_others).map(|(id, _)| *id),
             );
         }
-        Self { local: Arc::clone(local), erasures, parts, marks, mixed, searched }
+        Self { local: Arc::clone(local), erasures, parts, tombstones, mixed, searched }
     }
 
     /// The other strands that name a person, then the parts by namespace, weakest first.
     fn steps(&self, context: &ReadContext<'_>) -> Result<VecDeque<Step>, Error> {
         let (mut vertices, mut mentions) = (BTreeSet::new(), BTreeSet::new());
-        for id in self.marks.keys() {
+        for id in self.tombstones.keys() {
             vertices.extend(rows::vertex_of(context, *id)?);
         }
         for vertex in vertices {
@@ -303,7 +305,7 @@ impl Plans {
         let (workspace, facts) = (context.workspace, Facts::read(context, &self.erasures)?);
         let is_marked = |one: &EvidenceIdentifier| {
             let named = identifier(workspace, one.rank, &one.canonical);
-            named.is_some_and(|named| self.marks.contains_key(&workspace.common_id(&named)))
+            named.is_some_and(|named| self.tombstones.contains_key(&workspace.common_id(&named)))
         };
         let mut places: BTreeSet<_> =
             facts.strands.iter().map(|one| (one.anchor, Some(one.strand))).collect();
@@ -370,8 +372,9 @@ impl Plans {
         }
         let is_weak = mention::has_weak_anchor(workspace, &interaction.identifiers);
         let is_erased = |one: &&Identifier| {
-            let mut marks = self.marks.get(&workspace.common_id(one)).into_iter().flatten();
-            marks.any(|mark| mark.rejects(since, is_weak))
+            let mut tombstones =
+                self.tombstones.get(&workspace.common_id(one)).into_iter().flatten();
+            tombstones.any(|tombstone| tombstone.rejects(since, is_weak))
         };
         let mut erased: Vec<_> = interaction.identifiers.iter().filter(is_erased).collect();
         if erased.first() == Some(&interaction.identifiers.anchor())
@@ -386,7 +389,9 @@ impl Plans {
             if !erased.is_empty() {
                 let erasures = self.local.workspaces().erasures();
                 time = time.max(
-                    erasures.read(workspace.id, |own| Some(own.marks.get(&id)?.time)).flatten(),
+                    erasures
+                        .read(workspace.id, |own| Some(own.tombstones.get(&id)?.time))
+                        .flatten(),
                 );
             }
             time.is_some_and(|time| since <= time)

@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Evidence, Lookup, Reader, RowKey, RowPrefix, RowValue, Scope, Statement};
 use acquaint_profile::{Identifier, IdentifierId, StrandId};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::{ErasedPart, ErasurePlan, OwnIdentifier, StrandRow};
 use acquaint_storage::{Key, Read, Slot};
 
@@ -48,12 +48,13 @@ impl Revoked {
     /// Reads up to `rows_max` facts and strands.
     pub(super) fn read(
         context: &ReadContext<'_>,
-        marks: &BTreeSet<IdentifierId>,
+        tombstones: &BTreeSet<IdentifierId>,
         rows_max: usize,
     ) -> Result<Self, Error> {
         let mut strands = BTreeMap::new();
         let is_cut = each_revoked(context, rows_max, &mut |strand, named| {
-            if named.keys().any(|id| marks.contains(id)) && strands.len() < ERASURE_MEMBERS_MAX {
+            if named.keys().any(|id| tombstones.contains(id)) && strands.len() < ERASURE_MEMBERS_MAX
+            {
                 strands.insert(strand, named);
             }
         })?;
@@ -96,9 +97,7 @@ impl Revoked {
             };
             plan.own.insert(anchor, own);
             plan.parts.insert(ErasedPart { rank, anchor, strand: None, scope: Scope::All });
-            if let Some(survey) = &mut plan.survey {
-                survey.kept.remove(&id);
-            }
+            plan.survey.kept.remove(&id);
             added.push((rank, identifier));
         }
         Ok(added)
@@ -113,7 +112,7 @@ impl Revoked {
         };
         for named in self.strands.values() {
             let mut others = named.clone();
-            others.retain(|id, _| !extent.marks.contains(id));
+            others.retain(|id, _| !extent.tombstones.contains(id));
             let is_proven = named.keys().any(|id| extent.proven.contains(id));
             if is_proven && others.values().all(|one| one.namespace == spec.name) {
                 found.extend(others);
@@ -134,11 +133,11 @@ impl Revoked {
         let (extent, mut foreign) = (Extent::of(plan), Foreign::default());
         let (mut unclaimed, mut logins) = (Vec::new(), BTreeSet::new());
         for (strand, named) in &self.strands {
-            if extent.touches(*strand) || !named.keys().any(|id| extent.marks.contains(id)) {
+            if extent.touches(*strand) || !named.keys().any(|id| extent.tombstones.contains(id)) {
                 continue;
             }
             let mut others = named.clone();
-            others.retain(|id, _| !extent.marks.contains(id));
+            others.retain(|id, _| !extent.tombstones.contains(id));
             if has_customer(context, plan, &others)? {
                 foreign.strands.push(*strand);
                 continue;

@@ -16,10 +16,10 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::now;
 use acquaint_api::limits::ERASURE_MESSAGES_MAX;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
+use acquaint_mentions::{TextMention, TextScan};
 use acquaint_profile::{Identifier, IdentifierId, WorkspaceId};
-use acquaint_query::ReadContext;
-use acquaint_query::erased::{TextMention, TextScan};
 use acquaint_replica::ErasurePlace;
 use acquaint_storage::Key;
 use acquaint_storage::command::{Edit, StrandPlace};
@@ -234,14 +234,13 @@ impl Step {
 impl Finds {
     fn add_to(&self, ErasureRow { plan, progress, .. }: &mut ErasureRow) {
         plan.interactions += self.as_guest.len() as u64;
-        if let Some(survey) = &mut plan.survey {
-            survey.mentions += self.mentions;
-            let known: usize = survey.messages.values().map(BTreeSet::len).sum();
-            let room = ERASURE_MESSAGES_MAX.saturating_sub(known);
-            survey.lacks_messages |= self.as_guest.len() > room;
-            for (anchor, message) in self.as_guest.iter().take(room) {
-                survey.messages.entry(*anchor).or_default().insert(*message);
-            }
+        let survey = &mut plan.survey;
+        survey.mentions += self.mentions;
+        let known: usize = survey.messages.values().map(BTreeSet::len).sum();
+        let room = ERASURE_MESSAGES_MAX.saturating_sub(known);
+        survey.lacks_messages |= self.as_guest.len() > room;
+        for (anchor, message) in self.as_guest.iter().take(room) {
+            survey.messages.entry(*anchor).or_default().insert(*message);
         }
         // Only a later scrub and a later base lack the finds, and the ledger needs the new hashes.
         *progress = ErasureProgress {

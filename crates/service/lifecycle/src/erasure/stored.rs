@@ -85,9 +85,6 @@ pub(super) fn place(row: &ErasureRow) -> ErasurePlace {
 
 /// The size of a plan in members. The hash of a message has a quarter of their bytes.
 fn size(plan: &ErasurePlan) -> usize {
-    let surveyed = plan.survey.iter().map(|survey| {
-        let messages: usize = survey.messages.values().map(BTreeSet::len).sum();
-        messages / 4 + survey.kept.len() + survey.texts.len() + survey.guest_messages.len()
-    });
-    plan.parts.len() + plan.own.len() + surveyed.sum::<usize>()
+    let messages: usize = plan.survey.messages.values().map(BTreeSet::len).sum();
+    plan.parts.len() + plan.own.len() + plan.survey.kept.len() + messages / 4
 }

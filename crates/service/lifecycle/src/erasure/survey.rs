@@ -12,16 +12,17 @@ use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::ControlFlow;
 
 use acquaint_api::limits::ERASURE_MESSAGES_MAX;
+use acquaint_customer_view::{Part, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::{Day, DayRange, Rank, RowPrefix, Scope};
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
-use acquaint_query::{Part, ReadContext};
 use acquaint_storage::row::{
     ErasedPart, ErasurePlan, ErasureRow, InteractionRow, KeptIdentifier, MessagePrefix,
 };
 use acquaint_storage::{Key, Order, Read};
 
 use super::extent::{Extent, Strand};
+use super::holders::days_of_other_holders;
 use super::kept;
 use super::plan::{FUTURE_MS, Person};
 use super::removal::known_since;
@@ -33,7 +34,7 @@ const PREVIEW_ROWS_MAX: usize = 4_096;
 
 /// Surveys the plan of a request.
 pub(super) fn of_request(context: &ReadContext<'_>, person: &mut Person) -> Result<(), Error> {
-    let revoked = Revoked::read(context, &Extent::of(&person.plan).marks, PREVIEW_ROWS_MAX)?;
+    let revoked = Revoked::read(context, &Extent::of(&person.plan).tombstones, PREVIEW_ROWS_MAX)?;
     person.lacks_revoked = revoked.is_cut;
     for (rank, identifier) in revoked.add_vendor_ids(context, &mut person.plan)? {
         person.names.insert(identifier.id(&context.workspace.secret), (rank, identifier));
@@ -49,8 +50,8 @@ pub(super) fn complete(
     context: &ReadContext<'_>,
     rows: &mut [&mut ErasureRow],
 ) -> Result<(), Error> {
-    let marks = rows.iter().flat_map(|row| Extent::of(&row.plan).marks).collect();
-    let revoked = Revoked::read(context, &marks, usize::MAX)?;
+    let tombstones = rows.iter().flat_map(|row| Extent::of(&row.plan).tombstones).collect();
+    let revoked = Revoked::read(context, &tombstones, usize::MAX)?;
     for row in rows.iter_mut() {
         revoked.add_vendor_ids(context, &mut row.plan)?;
         survey(context, &mut row.plan, row.time, &revoked)?;
@@ -58,7 +59,7 @@ pub(super) fn complete(
     Ok(())
 }
 
-/// Returns the identifiers that stay. A plan without a survey only gets its parts and counts.
+/// Returns the identifiers that stay.
 fn survey(
     context: &ReadContext<'_>,
     plan: &mut ErasurePlan,
@@ -77,17 +78,15 @@ fn survey(
         mentions += messages.add(anchor, Some(strand), &Scope::All)?;
     }
     plan.interactions = interactions;
-    plan.shared = plan.shared.max(kept.len() as u64);
-    if let Some(survey) = &mut plan.survey {
-        let ids = kept.iter().map(|(one, kept)| (context.workspace.common_id(one), *kept));
-        survey.kept.extend(ids);
-        plan.shared = survey.kept.len() as u64;
-        survey.mentions = mentions;
-        survey.lacks_messages = interactions + mentions > messages.latest.len() as u64;
-        survey.messages.clear();
-        for Reverse((_, anchor, message)) in messages.latest {
-            survey.messages.entry(anchor).or_default().insert(message);
-        }
+    let survey = &mut plan.survey;
+    let ids = kept.iter().map(|(one, kept)| (context.workspace.common_id(one), *kept));
+    survey.kept.extend(ids);
+    plan.shared = survey.kept.len() as u64;
+    survey.mentions = mentions;
+    survey.lacks_messages = interactions + mentions > messages.latest.len() as u64;
+    survey.messages.clear();
+    for Reverse((_, anchor, message)) in messages.latest {
+        survey.messages.entry(anchor).or_default().insert(message);
     }
     Ok(kept)
 }
@@ -104,7 +103,7 @@ fn add_things(context: &ReadContext<'_>, plan: &mut ErasurePlan) -> Result<(), E
     });
     let own = plan.profiles.iter().chain(plan.own.keys()).copied().collect();
     for anchor in context.steps_of_things(&Vec::from_iter(parts))?.into_keys() {
-        let kept = context.days_of_other_holders(anchor, &own)?.into_iter();
+        let kept = days_of_other_holders(context, anchor, &own)?.into_iter();
         let kept = Vec::from_iter(kept.map(|day| DayRange { first: Day(day.0), last: Day(day.0) }));
         let scope = if kept.is_empty() { Scope::All } else { Scope::Except(kept) };
         // The final plan replaces the part of the request.

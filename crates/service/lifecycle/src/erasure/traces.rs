@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_replica::delivery_of;
 use acquaint_storage::command::{AnchorsCommand, LifecycleCommand, Trace};
 use acquaint_storage::row::{
@@ -68,7 +68,9 @@ impl Lifecycle {
 fn ids(context: &ReadContext<'_>, erasures: &[ErasureRow]) -> Result<Ids, Error> {
     let mut ids = Ids::new();
     for row in erasures {
-        for id in row.marks().map(|(id, _)| id).chain(row.plan.profiles.union(&row.keys).copied()) {
+        for id in
+            row.tombstones().map(|(id, _)| id).chain(row.plan.profiles.union(&row.keys).copied())
+        {
             let has_returned = rows::vertex_of(context, id)?.is_some();
             ids.insert(id, if has_returned { row.time } else { Timestamp::MAX });
         }

@@ -3,7 +3,7 @@
 //! The marks in the messages are the only state. So each of these is a pass through the
 //! interactions, and is true after every erasure, undo, retention and restore.
 
-mod refusals;
+mod opt_outs;
 mod runs;
 mod search;
 mod snapshots;

@@ -10,7 +10,7 @@ use acquaint_error::Error;
 use acquaint_profile::Interaction;
 
 use super::search::Search;
-use super::{refusals, snapshots};
+use super::{opt_outs, snapshots};
 use crate::Lifecycle;
 
 impl Lifecycle {
@@ -46,8 +46,8 @@ impl Lifecycle {
 
 /// Adds a message to its run. Returns whether it is the first one.
 fn count(runs: &mut BTreeMap<i64, ImportRunBody>, message: &Interaction) -> bool {
-    // The refusals that an undo leaves have the mark too, but no undo would delete them.
-    let Some(number) = message.import_run().filter(|_| refusals::kept(message).is_none()) else {
+    // The opt-outs that an undo leaves have the mark too, but no undo would delete them.
+    let Some(number) = message.import_run().filter(|_| opt_outs::kept(message).is_none()) else {
         return false;
     };
     let mut one = ImportRunBody::default();

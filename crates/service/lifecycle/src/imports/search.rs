@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use acquaint_access::Action;
 use acquaint_api::PageToken;
 use acquaint_api::imports::{ImportPage, ImportRun};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Read, Slot};
 

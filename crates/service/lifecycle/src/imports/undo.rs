@@ -1,11 +1,11 @@
 //! The undo of an import.
 //!
 //! ```text
-//! interactions with the mark ─► announcement ─► refusals stated again ─► revisions
+//! interactions with the mark ─► announcement ─► opt-outs stated again ─► revisions
 //! ```
 //!
 //! - The marks are its only state, so any node can continue it, or begin it again.
-//! - A refusal is stored again before its message goes.
+//! - An opt-out is stored again before its message goes.
 //! - It states no safeguards: the graph becomes that of the remaining messages.
 
 use std::collections::BTreeSet;
@@ -15,14 +15,14 @@ use acquaint_access::{Action, Caller, Scope, now};
 use acquaint_api::imports::{
     ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
 };
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_ingest::Ingest;
 use acquaint_profile::{Interaction, WorkspaceId};
-use acquaint_query::ReadContext;
 use acquaint_storage::command::{Edit, LifecycleCommand, StrandPlace};
 use acquaint_storage::row::UndoRow;
 
-use super::refusals;
+use super::opt_outs;
 use super::search::Search;
 use crate::Lifecycle;
 use crate::reviser::Revisions;
@@ -44,8 +44,8 @@ impl Withdrawal {
         let mut found = Self::default();
         let resumed = search.anchor();
         search.advance_in_run(context, run, |key, row| {
-            if refusals::kept(&row.interaction).is_none() {
-                let statements = refusals::statements(context, run, &row.interaction)?;
+            if opt_outs::kept(&row.interaction).is_none() {
+                let statements = opt_outs::statements(context, run, &row.interaction)?;
                 found.messages += 1;
                 found.refusing += u64::from(!statements.is_empty());
                 found.statements.extend(statements);
@@ -60,7 +60,7 @@ impl Withdrawal {
 }
 
 impl Lifecycle {
-    /// Deletes or counts the next messages of a run. `ingest` stores their refusals.
+    /// Deletes or counts the next messages of a run. `ingest` stores their opt-outs.
     pub async fn undo_import(
         &self,
         ingest: &Ingest,
@@ -123,7 +123,7 @@ impl Lifecycle {
         self.revise(id, found.revisions).await
     }
 
-    /// A page of the refusals that remain of an undone run.
+    /// A page of the opt-outs that remain of an undone run.
     pub async fn kept_refusals(
         &self,
         caller: &Caller,
@@ -136,21 +136,21 @@ impl Lifecycle {
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
         let list = async move {
             self.local.catch_up().await?;
-            let mut refusals = Vec::new();
+            let mut opt_outs = Vec::new();
             while search.continues() {
                 let read = self.read(caller.workspace, move |context| {
                     search.advance_in_run(context, run, |_, row| {
-                        refusals.extend(refusals::kept(&row.interaction));
+                        opt_outs.extend(opt_outs::kept(&row.interaction));
                         Ok(ControlFlow::Continue(()))
                     })?;
-                    Ok((refusals, search))
+                    Ok((opt_outs, search))
                 });
-                (refusals, search) = read.await?;
+                (opt_outs, search) = read.await?;
             }
             if !may_read {
-                refusals.iter_mut().for_each(|refusal| refusal.key = None);
+                opt_outs.iter_mut().for_each(|opt_out| opt_out.key = None);
             }
-            Ok(KeptRefusalsBody { refusals, next: search.next_page() })
+            Ok(KeptRefusalsBody { refusals: opt_outs, next: search.next_page() })
         };
         self.audit.audited_read(caller, action.on(&run.to_string()), list).await
     }

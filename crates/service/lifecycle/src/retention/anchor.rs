@@ -1,17 +1,17 @@
 //! Decides on the expired interactions of one anchor, newest first.
 //!
 //! An expired interaction is removed, unless it has a statement that no later expired one repeats,
-//! the oldest value that a rule keeps, or a link on which a refusal or a kept order can depend. It
+//! the oldest value that a rule keeps, or a link on which an opt-out or a kept order can depend. It
 //! is then reduced.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_api::retention::RetentionCounts;
+use acquaint_customer_view::{Attribution, ReadContext, is_complete};
 use acquaint_error::Error;
 use acquaint_identity::{Class, Lookup, Placement, Rank, Scope};
 use acquaint_ingest::expiry;
 use acquaint_profile::{Flags, IdentifierId, Interaction, StrandId, Timestamp};
-use acquaint_query::{Attribution, ReadContext, is_complete};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::command::Edit;
 use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};
@@ -28,7 +28,7 @@ use crate::safeguards::Expired;
 pub(super) const KNOWN_MAX: usize = 100_000;
 /// The days of evidence that keep a link as strong as it was: it then recurs.
 const LINK_DAYS: usize = 2;
-/// The time for which a link that arrived expired waits for the refusals of the same import.
+/// The time for which a link that arrived expired waits for the opt-outs of the same import.
 const IMPORT_MS: i64 = 3_600_000;
 
 /// The progress in one anchor.
@@ -53,7 +53,7 @@ pub(super) struct AnchorSweep {
 /// The reasons of a customer to keep links.
 struct Customer {
     id: acquaint_identity::IdentifierId,
-    /// Whether they have a refusal, or may have one.
+    /// Whether they have an opt-out, or may have one.
     refuses: bool,
     orders: KeptOrders,
 }
@@ -153,7 +153,7 @@ impl AnchorSweep {
             row.interaction.traits.clear();
             row.interaction.context.remove("traits");
             (row.contribution.first_name, row.contribution.birth_date) = (None, None);
-            states = rollup_in(context.workspace, &row.interaction)?.refused().next().is_some();
+            states = rollup_in(context.workspace, &row.interaction).refused().next().is_some();
         }
         let Interaction { kind, event, traits, properties, source, flags, identifiers, .. } =
             &row.interaction;
@@ -185,7 +185,7 @@ impl AnchorSweep {
         self.kept.insert(NameHash::of(&format!("{content:?}")))
     }
 
-    /// Whether the end of this day's link could part a customer from a refusal or a kept order, or
+    /// Whether the end of this day's link could part a customer from an opt-out or a kept order, or
     /// give them the grant of another person.
     fn is_needed(
         &mut self,

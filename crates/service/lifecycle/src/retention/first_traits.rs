@@ -5,11 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::rollup::Keep;
-use acquaint_profile::{Flags, MessageId, Timestamp};
-use acquaint_query::ReadContext;
-use acquaint_replica::rollups::rollup_of;
+use acquaint_profile::{Flags, MessageId, Rollup, Timestamp};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read};
 
@@ -78,7 +77,7 @@ fn subjects(context: &ReadContext<'_>, row: &InteractionRow) -> Result<Vec<NameH
     let (rules, mut interaction) = (&context.workspace.trait_rules, row.interaction.clone());
     // A revocation can be undone.
     interaction.flags.set(Flags::REVOKED, false);
-    let mut rollup = rollup_of(&interaction)?;
+    let mut rollup = Rollup::of(&interaction);
     rollup.apply_trait_rules(rules);
     let day = (!has_login(context, &interaction)).then(|| interaction.time.day());
     let origin = (row.strand, &interaction.source, &row.revoked_by, day);

@@ -78,7 +78,7 @@ impl Lifecycle {
             let began = Instant::now();
             while !sweep.is_done() && began.elapsed() < PREVIEW_TIME {
                 sweep = self
-                    .query
+                    .reads
                     .read_for_write(caller, move |context| sweep.advance(context).map(|_| sweep))
                     .await?;
             }

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowPrefix};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{IdentifierId, Interaction, Timestamp};
-use acquaint_query::ReadContext;
-use acquaint_storage::row::RollupRow;
-use acquaint_storage::{KeyRange, Order, Read, RollupId};
+use acquaint_storage::{KeyRange, Order};
 
 use crate::erasure::plan::is_device;
 use crate::rows;
@@ -97,11 +96,5 @@ fn has_order(
             return Ok(true);
         }
     }
-    // The shelves of an upgraded store are filled in the background.
-    let total = view.get::<RollupRow>(&RollupId { workspace, anchor, day: None }.key())?;
-    Ok(total.is_some_and(|RollupRow { rollup, .. }| {
-        let mut all =
-            rollup.purchases.entries.values().chain(rollup.claimed_purchases.entries.values());
-        all.any(|purchases| purchases.last_order >= Some(since))
-    }))
+    Ok(false)
 }

@@ -1,9 +1,9 @@
 //! One pass through the anchors of a workspace. It only reads, so a preview uses it too.
 
 use acquaint_api::retention::RetentionCounts;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::IdentifierId;
-use acquaint_query::ReadContext;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::{RetentionRow, StrandRow};
 use acquaint_storage::{Key, KeyRange, Order, Read, Slot};

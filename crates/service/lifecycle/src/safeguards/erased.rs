@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Day, Evidence, KeyId, Removal, RowPrefix, RowValue, Scope, SourceId};
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, strand_id};
-use acquaint_query::ReadContext;
 use acquaint_storage::row::ErasurePlan;
 
 use super::{Times, without};

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Contribution, Day, Removal, RowPrefix, RowValue};
 use acquaint_profile::{IdentifierId, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Read};

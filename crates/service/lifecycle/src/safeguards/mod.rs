@@ -4,7 +4,6 @@
 //!   erasure that a restore repeats finds them again, as far as the restored point has the person.
 //!   It therefore also states those that its plan has recorded.
 //! - Removals take turns: two that are harmless alone can together make a tablet one person's.
-//! - Nothing is stated until every node knows safeguards.
 
 mod erased;
 mod expired;
@@ -15,12 +14,11 @@ use std::time::{Duration, Instant};
 use acquaint_access::{Caller, now};
 use acquaint_api::limits::ERASURE_SAFEGUARDS_SHOWN_MAX;
 use acquaint_api::profiles::SafeguardBody;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Day, Evidence, Fact, FactId, KeyId, Removal, Safeguard, Safeguarding};
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_query::ReadContext;
-use acquaint_replica::proposals::allowed;
-use acquaint_storage::command::{IdentityCommand, IdentityOutcome, SAFEGUARD_COMMANDS};
+use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::{ErasurePlan, ErasureRow, Selection, Sweep};
 use futures::future::try_join_all;
 use tokio::sync::MutexGuard;
@@ -100,16 +98,13 @@ impl Lifecycle {
         self.safeguard(workspace, removal).await
     }
 
-    async fn safeguard<T: Default + Send + 'static>(
+    async fn safeguard<T: Send + 'static>(
         &self,
         workspace: WorkspaceId,
         removal: impl FnOnce(&ReadContext<'_>) -> Result<((Removal, Times), T), Error> + Send + 'static,
     ) -> Result<(Turn<'_>, T), Error> {
         let lock = self.removing.lock().await;
         let turn = Turn::new(workspace, Some(lock));
-        if !self.has_safeguards()? {
-            return Ok((turn, T::default()));
-        }
         self.finish_removals().await?;
         let read = self.read(workspace, move |context| {
             let ((removal, times), rest) = removal(context)?;
@@ -162,7 +157,7 @@ impl Lifecycle {
                 commands.iter().map(|one| self.local.replica().decide(group, one, within));
             for outcome in try_join_all(decided).await? {
                 if !matches!(outcome, IdentityOutcome::Taken { .. }) {
-                    // A refusal is final, and must not hold up an erasure.
+                    // A rejection is final, and must not hold up an erasure.
                     tracing::warn!(workspace = workspace.0, ?outcome, "a safeguard was refused");
                 }
             }
@@ -177,15 +172,7 @@ impl Lifecycle {
         plan: (ErasurePlan, Timestamp),
         has_keys: bool,
     ) -> Result<Vec<SafeguardBody>, Error> {
-        if !self.has_safeguards()? {
-            return Ok(Vec::new());
-        }
-        self.query.read_for_write(caller, move |context| preview(context, plan, has_keys)).await
-    }
-
-    /// Whether every node knows safeguards.
-    fn has_safeguards(&self) -> Result<bool, Error> {
-        Ok(allowed(self.local.store())? >= SAFEGUARD_COMMANDS)
+        self.reads.read_for_write(caller, move |context| preview(context, plan, has_keys)).await
     }
 }
 

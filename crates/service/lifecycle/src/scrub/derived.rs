@@ -27,7 +27,7 @@ impl Lifecycle {
         position: &Position,
     ) -> Result<ScrubStep, Error> {
         self.local.store().check_disk_space()?;
-        self.local.wake_followers();
+        self.local.wake_feed_readers();
         let step = match scrub.done {
             0 => self.search.scrub(&mut scrub.index, position)?,
             1 => self.segments.scrub(&mut scrub.experience, position)?,

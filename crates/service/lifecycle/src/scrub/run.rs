@@ -114,7 +114,6 @@ impl Files {
                 .run(|| lifecycle.scrub_derived(&mut self.derived, position));
         }
         let store = lifecycle.local.store();
-        // The copy of a conversion is deleted when the store opens.
         [BEFORE_RECOVERY, RESTORING].into_iter().try_for_each(|old| store.remove_folder(old))?;
         let step = store.scrub(&mut self.store)?;
         self.is_store_done = step == ScrubStep::Done;

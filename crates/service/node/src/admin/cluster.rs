@@ -27,7 +27,7 @@ use acquaint_storage::{GroupId, Key, Read, StateDigest};
 use data_encoding::HEXLOWER;
 
 use super::admission::new_token;
-use super::layout::{Survey, is_anchors};
+use super::layout::{ClusterSurvey, is_anchors};
 use crate::Node;
 
 impl Node {
@@ -87,7 +87,7 @@ impl Node {
         self.check_is_cluster()?;
         addresses_are_fit(&body)?;
         let (token, key, expires_ms) = new_token();
-        let command = RegistryCommand::AdmitWithToken {
+        let command = RegistryCommand::Admit {
             peer_address: body.peer_address,
             http_address: body.http_address,
             key,
@@ -333,7 +333,7 @@ fn unknown_node(node: NodeId) -> Error {
     Error::refused(ErrorCode::NodeNotFound, format!("unknown node {node}"))
 }
 
-fn replica_body(status: Status, survey: &Survey) -> ReplicaBody {
+fn replica_body(status: Status, survey: &ClusterSurvey) -> ReplicaBody {
     let state = survey.groups.get(&status.group);
     let members = state.map(|state| state.members.clone()).unwrap_or_default();
     let follower = |follower: &acquaint_consensus::Follower| FollowerBody {
@@ -380,7 +380,7 @@ fn comparison_body(comparison: &Comparison) -> ComparisonBody {
     }
 }
 
-fn node_body(node: NodeId, row: MemberRow, survey: &Survey) -> NodeBody {
+fn node_body(node: NodeId, row: MemberRow, survey: &ClusterSurvey) -> NodeBody {
     let led = survey.groups.values().filter(|state| state.leader == Some(node));
     let followers = survey.groups.values().flat_map(|state| &state.followers);
     let seen: Vec<_> = followers.filter(|follower| follower.node == node).collect();

@@ -1,18 +1,18 @@
 //! Keeps operator facts from bringing an erased person back. A fact stores its identifiers, and
 //! gives them a profile.
 //!
-//! A fact is checked before and after it is stored. The eraser reads the facts after the marks are
-//! stored, so either it finds the fact, or the second check finds the marks.
+//! A fact is checked before and after it is stored. The eraser reads the facts after the tombstones
+//! are stored, so either it finds the fact, or the second check finds the tombstones.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, Fact, FactId, Reader, RowKey, RowValue, Statement};
 use acquaint_profile::{Identifier, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::Graph;
 use acquaint_storage::command::IdentityCommand;
@@ -25,7 +25,7 @@ const BARRIER_WAIT: Duration = Duration::from_secs(1);
 impl Node {
     /// Waits for the erasures that other nodes have acknowledged.
     pub(super) async fn learn_of_erasures(&self) {
-        // The barrier covers all groups. After its failure, the marks of this node decide.
+        // The barrier covers all groups. After its failure, the tombstones of this node decide.
         let _ = tokio::time::timeout(BARRIER_WAIT, self.local.barrier()).await;
     }
 
@@ -41,8 +41,8 @@ impl Node {
             let Some(spec) = workspace.namespaces.iter().nth(one.rank.0.into()) else { continue };
             let one = Identifier { namespace: spec.name.clone(), value: one.canonical.clone() };
             let is_barred = self.local.workspaces().erasures().read(workspace.id, |own| {
-                let mark = own.marks.get(&workspace.common_id(&one))?;
-                Some(mark.rejects(at, false) || own.is_pending(mark))
+                let tombstone = own.tombstones.get(&workspace.common_id(&one))?;
+                Some(tombstone.rejects(at, false) || own.is_pending(tombstone))
             });
             let Some(is_barred) = is_barred.flatten() else { continue };
             if is_barred || !self.has_evidence(Arc::clone(workspace), one).await? {

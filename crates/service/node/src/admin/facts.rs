@@ -5,7 +5,7 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Operation, Workspace, now};
 use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
 use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
-use acquaint_api::review::FactEffectBody;
+use acquaint_api::review::PreviewBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::{
@@ -64,7 +64,7 @@ impl Node {
         &self,
         caller: &Caller,
         statement: &FactStatement,
-    ) -> Result<FactEffectBody, Error> {
+    ) -> Result<PreviewBody, Error> {
         if let FactStatement::RevokeMessage { .. } = statement {
             // The anchors groups compute its effect on the evidence, not the resolver.
             let message = "cannot preview `revoke_message`: state the fact, and undo it if needed";

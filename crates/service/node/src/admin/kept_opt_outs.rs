@@ -1,18 +1,18 @@
 //! Keeps opt-outs with their customers when a fact takes an identifier or its evidence away.
 //!
-//! Most opt-outs got their copies on arrival. Those on a browser before a login did not, nor those
-//! from the export of an earlier release. The copies are stored before the fact is.
+//! Most opt-outs got their copies on arrival. Those on a browser before a login did not. The copies
+//! are stored before the fact is.
 
 use std::collections::BTreeSet;
 
 use acquaint_access::Caller;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::FactStatement;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Member, Reader, RowKey, RowPrefix, RowValue, Source};
 use acquaint_ingest::lasting_copies;
 use acquaint_profile::{IdentifierId, Interaction};
-use acquaint_query::ReadContext;
 
 use crate::Node;
 
@@ -46,7 +46,7 @@ impl Node {
         };
         let keys = Vec::from_iter(keys.into_iter().filter_map(|key| key.parse().ok()));
         self.local.barrier().await?;
-        let read = self.query.read_for_write(caller, move |context| of_keys(context, &keys, taken));
+        let read = self.reads.read_for_write(caller, move |context| of_keys(context, &keys, taken));
         self.store_copies(caller, read.await?).await
     }
 
@@ -58,7 +58,7 @@ impl Node {
                 of_strands(context, &RowPrefix::SourceStrands(id), after.as_ref())
             };
             let copies;
-            (copies, after) = self.query.read_for_write(caller, read).await?;
+            (copies, after) = self.reads.read_for_write(caller, read).await?;
             self.store_copies(caller, copies).await?;
             if after.is_none() {
                 return Ok(());

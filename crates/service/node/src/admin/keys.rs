@@ -21,9 +21,9 @@ use acquaint_config::{IDENTITY_SECRET_CHARACTERS_MIN, Secret};
 use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_profile::{IdentitySecret, Interaction, Timestamp, WorkspaceId};
-use acquaint_replica::proposals::{accepted, check_allowed};
+use acquaint_replica::proposals::accepted;
 use acquaint_storage::KeyDigest;
-use acquaint_storage::command::{PERSONALIZATION_COMMANDS, RegistryCommand};
+use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 use data_encoding::HEXLOWER;
 use rand::RngExt;
@@ -122,10 +122,6 @@ impl Node {
             None => new_secret(request.kind),
         };
         let right = right(caller, request, &secret)?;
-        // An earlier program ignores an unknown scope, and with it the demand.
-        if request.scopes.iter().any(|scope| scope == Scope::ProfilesProved.as_str()) {
-            check_allowed(self.local.store(), PERSONALIZATION_COMMANDS)?;
-        }
         if request.name.is_empty() || request.name.len() > KEY_NAME_BYTES_MAX {
             return Err(invalid(format!(
                 "invalid `name`: expected 1 to {KEY_NAME_BYTES_MAX} bytes"

@@ -9,13 +9,13 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Disclosure, Scope, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeStep, DuplicateBody, MergeRunBody, MergeRunsBody,
+    BulkMergeBody, BulkMergeRequest, DuplicateBody, MergeRunBody, MergeRunsBody,
 };
+use acquaint_customer_view::ReadContext;
 use acquaint_duplicates::{MergePlan, MergeStep};
 use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, FactRow, Statement};
 use acquaint_profile::{ProfileId, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_storage::command::IdentityCommand;
 use acquaint_storage::row::ALL_CUSTOMERS;
 use futures::{TryStreamExt, stream};
@@ -99,7 +99,7 @@ impl Node {
     pub async fn preview_duplicates(
         &self,
         caller: &Caller,
-        request: &BulkMergeStep,
+        request: &BulkMergeRequest,
     ) -> Result<BulkMergeBody, Error> {
         let (run, step) = step(request)?;
         Ok(run.response(self.duplicates.plan_merges(caller, step).await?, false))
@@ -109,7 +109,7 @@ impl Node {
     pub async fn merge_duplicates(
         &self,
         caller: &Caller,
-        request: &BulkMergeStep,
+        request: &BulkMergeRequest,
     ) -> Result<BulkMergeBody, Error> {
         caller.require(Scope::FactsRead)?;
         let (run, step) = step(request)?;
@@ -227,7 +227,7 @@ impl Node {
                 ReadContext::for_derived_data(&local, &own)?
                     .resolve(|resolver| resolver.facts(after, PAGE_ROWS))
             };
-            let mut rows = self.query.reads().run(workspace.id, read).await?;
+            let mut rows = self.reads.pool().run(workspace.id, read).await?;
             rows.retain(|row| run.is_none_or(|run| row.fact.id <= run.bound(u8::MAX)));
             let Some(last) = rows.last() else { return Ok(sum) };
             after = Some(last.fact.id);
@@ -237,7 +237,7 @@ impl Node {
 }
 
 /// The run and the step of a request. Without a token, a new run begins.
-fn step(request: &BulkMergeStep) -> Result<(Run, MergeStep<'_>), Error> {
+fn step(request: &BulkMergeRequest) -> Result<(Run, MergeStep<'_>), Error> {
     let parse = |token: &str| {
         let (run, start) = token.split_once('-')?;
         Some((Run::parse(run)?, Some(start.parse::<ProfileId>().ok()?)))

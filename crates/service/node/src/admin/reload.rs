@@ -8,8 +8,8 @@ use std::error::Error as StdError;
 use std::sync::Arc;
 
 use acquaint_annotation::Annotations;
+use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
-use acquaint_api::{ErrorCode, ReloadReport};
 use acquaint_config::{Config, ConfigSources, Settings};
 use acquaint_error::Error;
 use acquaint_replica::version;
@@ -32,14 +32,14 @@ impl Node {
     }
 
     /// Reads the configuration again, and applies the changes that need no restart.
-    pub async fn reload(&self) -> Result<ReloadReport, Error> {
+    pub async fn reload(&self) -> Result<ReloadBody, Error> {
         let report = self.read_and_apply().await;
         self.reload_failed.set(report.is_err().into());
         let report = report.map_err(|error| {
             let message = format!("cannot reload the configuration: {error}");
             Error::refused(ErrorCode::InvalidRequest, message)
         })?;
-        let changes = &report.reload.changes;
+        let changes = &report.changes;
         for SettingChange { key, from, to, takes_effect } in changes {
             match takes_effect {
                 TakesEffect::Reload => tracing::info!(key, %from, %to, "changed a setting"),
@@ -53,10 +53,10 @@ impl Node {
         Ok(report)
     }
 
-    async fn read_and_apply(&self) -> Result<ReloadReport, Box<dyn StdError + Send + Sync>> {
+    async fn read_and_apply(&self) -> Result<ReloadBody, Box<dyn StdError + Send + Sync>> {
         let is_following = self.is_following.lock().await;
         let Some(sources) = self.reloads.lock().sources.clone() else {
-            return Ok(ReloadReport::new(ReloadBody { changes: Vec::new() }, Vec::new()));
+            return Ok(ReloadBody { changes: Vec::new(), warnings: Vec::new() });
         };
         let (read, settings) = sources.load()?;
         let mut connectors = Connector::all(&read)?;
@@ -89,7 +89,7 @@ impl Node {
         self.local.set_config(config);
         reloads.latest = Arc::new(read);
         drop(reloads);
-        Ok(ReloadReport::new(ReloadBody { changes }, self.warn_of_secrets()))
+        Ok(ReloadBody { changes, warnings: self.warn_of_secrets() })
     }
 
     /// The version, the settings in force and the latest problems of this node.

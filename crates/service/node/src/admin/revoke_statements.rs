@@ -29,13 +29,14 @@ impl Node {
     pub(super) async fn revoke_statements(
         &self,
         workspace: WorkspaceId,
-        source: &str,
+        scope: &str,
         fact: FactId,
         revoked: bool,
     ) -> Result<RevocationBody, Error> {
         let (replica, begun, wait_max) =
             (self.local.replica(), Instant::now(), self.local.wait_max());
-        let change = RevokeStatements { workspace, source: source.to_owned(), fact, revoked };
+        let scope = RevokedScope::parse(scope);
+        let change = RevokeStatements { workspace, scope: scope.clone(), fact, revoked };
         let propose = |group| replica.refold(group, Some(change.clone()), wait_max);
         let outcomes = try_join_all(replica.anchors_groups().map(propose)).await?;
         if outcomes.contains(&AnchorsOutcome::TooManyRevocations) {
@@ -45,7 +46,7 @@ impl Node {
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
         loop {
-            let progress = replica.revocation(workspace, source)?;
+            let progress = replica.revocation(workspace, &scope)?;
             if !progress.pending || begun.elapsed() >= wait_max {
                 return Ok(progress);
             }
@@ -56,11 +57,11 @@ impl Node {
 
 /// The unproved opt-outs that a key has sent in a period. It ends now at the latest, so that no
 /// later opt-out is lost.
-pub(super) fn opt_outs_of<'a>(
-    source: &'a str,
+pub(super) fn opt_outs_of(
+    source: &str,
     from: &str,
     to: Option<&str>,
-) -> Result<RevokedScope<'a>, Error> {
+) -> Result<RevokedScope, Error> {
     let invalid = |message: String| Error::refused(ErrorCode::InvalidRequest, message);
     let time = |name: &str, text: &str| {
         Timestamp::parse_rfc3339(text).map_err(|_| {
@@ -73,5 +74,5 @@ pub(super) fn opt_outs_of<'a>(
         let reason = format!("the period ends at {to}, and does not begin before that");
         return Err(invalid(format!("cannot take back opt-outs: {reason}")));
     }
-    Ok(RevokedScope::OptOuts { source, from, to })
+    Ok(RevokedScope::OptOuts { source: source.to_owned(), from, to })
 }

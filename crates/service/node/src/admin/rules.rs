@@ -125,7 +125,7 @@ impl Node {
                 let rules = Rules::parse(text, &names(&workspace.namespaces))
                     .map_err(|error| Error::refused(ErrorCode::InvalidRules, error.to_string()))?;
                 Ok(RulesRow {
-                    matching: matching::of(workspace, rules.algorithm),
+                    matching: matching::of(workspace),
                     rules,
                     text: text.clone(),
                     author: String::new(),
@@ -192,7 +192,7 @@ fn epoch_body<R: Read>(
 fn body(epoch: u32, row: &RulesRow) -> EpochBody {
     EpochBody {
         epoch,
-        algorithm: Some(row.matching.version),
+        algorithm: row.matching.version,
         author: row.author.clone(),
         reason: row.reason.clone(),
         time: Timestamp(row.at_ms).to_string(),

@@ -117,7 +117,7 @@ impl Node {
             let id = key.id.clone();
             let is_accepted = key.secrets.iter().all(|(digest, _)| is_valid(digest));
             let is_removed = has_removed_secret(&key, &known);
-            let alone = ConfiguredKeys { keys: vec![key], is_first: false, at_ms: now().0 };
+            let alone = ConfiguredKeys { keys: vec![key], at_ms: now().0 };
             if is_removed {
                 warnings.push(WarningBody::new(
                     NOT_ACCEPTED,

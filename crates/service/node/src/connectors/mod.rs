@@ -10,7 +10,7 @@ mod tally;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_api::tracking::{SourceBody, SourcesBody, SourcesReport};
+use acquaint_api::tracking::{SourceBody, SourcesBody};
 use acquaint_config::Config;
 use acquaint_connector::{Effort, Error as ConnectorError, Event, Request};
 use acquaint_error::Error;
@@ -103,8 +103,8 @@ impl Connectors {
     }
 
     /// Adds the connectors of a workspace to its sources.
-    pub(crate) fn describe(&self, workspace: &str, mut list: SourcesBody) -> SourcesReport {
-        let (sources, mut left_out) = (&mut list.sources, Vec::new());
+    pub(crate) fn describe(&self, workspace: &str, mut list: SourcesBody) -> SourcesBody {
+        let SourcesBody { sources, left_out, .. } = &mut list;
         for (name, listening) in self.by_name.read().get(workspace).into_iter().flatten() {
             left_out.extend(listening.tally.left_out(name));
             let connector = Some(listening.connector.body(listening.tally.bodies()));
@@ -117,6 +117,6 @@ impl Connectors {
                 }
             }
         }
-        SourcesReport::new(list, left_out)
+        list
     }
 }

@@ -68,9 +68,9 @@ impl Edits<'_> {
         let workspaces = self.node.local.workspaces();
         let known = workspaces.all_access_keys();
         let keys = workspaces.all().iter().flat_map(|one| self.edited_keys(one, &known)).collect();
-        let edited = ConfiguredKeys { keys, is_first: self.earlier.is_none(), at_ms: now().0 };
+        let edited = ConfiguredKeys { keys, at_ms: now().0 };
         // An edit is always proposed, because the keys of this node can be behind the registry.
-        let is_applied = edited.is_first
+        let is_applied = self.earlier.is_none()
             && changed_secrets(&known, &edited).is_ok_and(|changed| changed.is_empty());
         if edited.keys.is_empty() || is_applied {
             return Ok(());
@@ -209,10 +209,7 @@ pub(crate) fn whole_file(node: &Node, workspace: &Workspace, file: &Config) -> V
 }
 
 /// The keys of a workspace, as the configuration has them. Entries with one name are one key.
-pub(super) fn configured_keys(
-    workspace: WorkspaceId,
-    configured: &WorkspaceConfig,
-) -> Vec<ConfiguredKey> {
+pub fn configured_keys(workspace: WorkspaceId, configured: &WorkspaceConfig) -> Vec<ConfiguredKey> {
     let mut keys: BTreeMap<String, Vec<_>> = BTreeMap::new();
     let all_purposes = BTreeSet::new();
     let mut add = |secret: &Secret, name: &str, right, purposes: &BTreeSet<String>| {

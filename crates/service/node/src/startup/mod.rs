@@ -2,7 +2,7 @@
 
 pub(crate) mod applied_file;
 pub(crate) mod bootstrap;
-mod conversion;
+mod detached;
 pub(crate) mod error;
 pub(crate) mod follow_file;
 mod open;

@@ -15,7 +15,7 @@ use acquaint_error::Error;
 use acquaint_experience::{MeasureGauges, SegmentEvaluator};
 use acquaint_feed_reader::IndexFeeder;
 use acquaint_indexer::SearchIndexer;
-use acquaint_lifecycle::{Eraser, ErasureTracker, RefusalSweeper, RetentionSweeper, Scrubber};
+use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{ClockWatcher, FeedTrimmer, Refolder, Replica};
 use acquaint_storage::row::NodeRow;
@@ -25,8 +25,7 @@ use acquaint_usage::SourceWriter;
 use acquaint_webhooks::WebhookSender;
 use futures::future::BoxFuture;
 
-use super::bootstrap::node_row;
-use super::conversion::open_converted;
+use super::bootstrap::{node_row, open_store};
 use super::provision::{provision, slot_map};
 use crate::admin::admission::RegistryAdmission;
 use crate::worker::automatic_merges::AutomaticMerges;
@@ -62,7 +61,7 @@ impl Node {
     }
 
     async fn open_unboxed(config: Config) -> Result<Arc<Self>, Error> {
-        let store = open_converted(&config).await?;
+        let store = open_store(&config)?;
         let opened = Self::open_on(store.clone(), config).await;
         match (opened, store.damage()) {
             // A group that has met the damage reports only that it has ended.
@@ -146,7 +145,6 @@ impl Node {
         node.start_worker(Eraser::new(&node.lifecycle));
         node.start_worker(ErasureTracker::new(&node.lifecycle));
         node.start_worker(RetentionSweeper::new(&node.lifecycle));
-        node.start_worker(RefusalSweeper::new(&node.lifecycle, &node.ingest));
         node.start_worker(Scrubber::new(&node.lifecycle));
         // After the readers of the feed are registered: it deletes what all of them have passed.
         node.start_worker(FeedTrimmer::new(&node.local));
@@ -220,7 +218,7 @@ impl Node {
         Ok(())
     }
 
-    /// Lets a node without peers use the rules of this program from its first request on. The
+    /// Lets a node without peers use the configured rules from its first request on. The
     /// refolds of a large store continue in the background.
     async fn begin_current_rules(&self) -> Result<(), Error> {
         allow_commands(self).await?;

@@ -1,4 +1,4 @@
-//! Makes a data directory private that an operator or an earlier release has created.
+//! Makes a data directory private that an operator has created or copied.
 
 use std::fs::{self, File};
 use std::io;
@@ -7,10 +7,9 @@ use std::path::Path;
 use acquaint_storage::private;
 
 /// The folders that a node or a command creates in a data directory.
-const FOLDERS: [&str; 8] = [
+const FOLDERS: [&str; 7] = [
     "before-recovery",
-    "checkpoints",
-    "converting",
+    "conversion-report",
     "db",
     "experience",
     "restoring",

@@ -7,14 +7,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::{Workspace, now};
-use acquaint_config::{AuditReadsConfig, OrdersConfig, QuotasConfig, WorkspaceConfig, names};
+use acquaint_config::{AuditReadsConfig, OrdersConfig, QuotasConfig, WorkspaceConfig};
 use acquaint_error::Error;
-use acquaint_identity::{Algorithm, Rules, RulesError, RulesRow};
+use acquaint_identity::{Rules, RulesRow};
 use acquaint_profile::{Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret};
-use acquaint_replica::proposals::{allowed, propose_repeatable};
+use acquaint_replica::proposals::propose_repeatable;
 use acquaint_replica::{SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
-    AnchorsCommand, AnchorsOutcome, Command, IdentityCommand, IdentityOutcome, RegistryCommand,
+    AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
 };
 use acquaint_storage::row::{NodeRow, OrderSources, SettingRow, WorkspaceRow};
@@ -23,7 +23,6 @@ use rand::RngExt;
 
 use super::follow_file::begin_to_follow;
 use crate::node::DEFAULT_WORKSPACE;
-use crate::worker::membership::{allow_commands, announce};
 use crate::{Node, StartupError};
 
 /// The slot map in the registry, or else that of the data directory. The directory has further
@@ -116,7 +115,6 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<(), Error> 
         Error::Configuration(format!("invalid region of workspace `{name}`: {error}"))
     })?;
     let known = node.local.workspaces().by_name(&configured.name);
-    let is_new = known.is_none();
     let id = match known {
         Some(known) => {
             compare(&known, configured, &namespaces, region)?;
@@ -148,9 +146,6 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<(), Error> 
         }
     };
     define_rules(node, id, configured, &namespaces).await?;
-    if is_new {
-        node.lifecycle.skip_refusal_sweep(id).await?;
-    }
     set_order_sources(node, id, configured).await
 }
 
@@ -186,39 +181,15 @@ async fn define_rules(
     if let Some(serving_rules) = serving_rules {
         return warn_of_other_rules(&serving_rules, configured, namespaces);
     }
-    if node.is_only_voter() {
-        // The first workspace of a new cluster must not wait for the newest algorithm.
-        if node.transport().is_some() {
-            announce(node).await?;
-        }
-        allow_commands(node).await?;
-    }
-    let define = |rules: Rules| IdentityCommand::DefineWorkspace {
-        workspace,
-        rules: RulesRow {
-            matching: matching::of(&settings, rules.algorithm),
-            rules,
-            text: configured.rules_text().to_owned(),
-            author: "acquaint".to_owned(),
-            reason: "first rules of the workspace".to_owned(),
-            at_ms: now().0,
-        },
+    let rules = RulesRow {
+        rules: first_rules(configured, namespaces)?,
+        matching: matching::of(&settings),
+        text: configured.rules_text().to_owned(),
+        author: "acquaint".to_owned(),
+        reason: "first rules of the workspace".to_owned(),
+        at_ms: now().0,
     };
-    let wanted = first_rules(configured, namespaces)?;
-    let (mut algorithm, mut command) = (wanted.algorithm, define(wanted.clone()));
-    while command.since() > allowed(node.local.store())?
-        && let Some(earlier) = Algorithm::of(algorithm.number() - 1)
-    {
-        (algorithm, command) = (earlier, define(with_algorithm(earlier, configured, namespaces)?));
-    }
-    if algorithm != wanted.algorithm {
-        tracing::warn!(
-            workspace = %configured.name,
-            "the workspace begins with identity algorithm {}, since not every node has a later one: \
-             after the upgrade, change it with `acquaint identity apply`",
-            algorithm.number()
-        );
-    }
+    let command = IdentityCommand::DefineWorkspace { workspace, rules };
     match node.local.propose(group, &command).await? {
         IdentityOutcome::Defined => Ok(()),
         other => Err(Error::Inconsistent(format!(
@@ -309,22 +280,10 @@ fn namespaces(configured: &WorkspaceConfig) -> Result<Namespaces, Error> {
 
 /// The first rules of a workspace.
 fn first_rules(configured: &WorkspaceConfig, namespaces: &Namespaces) -> Result<Rules, Error> {
-    configured.rules(namespaces).map_err(|error| invalid_rules(configured, &error))
-}
-
-/// The same as an earlier program compiles them.
-fn with_algorithm(
-    algorithm: Algorithm,
-    configured: &WorkspaceConfig,
-    namespaces: &Namespaces,
-) -> Result<Rules, Error> {
-    Rules::parse_as(algorithm, configured.rules_text(), &names(namespaces))
-        .map_err(|error| invalid_rules(configured, &error))
-}
-
-fn invalid_rules(configured: &WorkspaceConfig, error: &RulesError) -> Error {
-    let name = &configured.name;
-    Error::Configuration(format!("invalid identity_rules of workspace `{name}`: {error}"))
+    configured.rules(namespaces).map_err(|error| {
+        let name = &configured.name;
+        Error::Configuration(format!("invalid identity_rules of workspace `{name}`: {error}"))
+    })
 }
 
 /// Warns if the rules file differs from the serving rules. The file is used only when the workspace
@@ -339,11 +298,7 @@ fn warn_of_other_rules(
     };
     let rules = first_rules(configured, namespaces)?;
     let changes = serving_rules.rules.changes_to(&rules);
-    // A new program alone is no change of the file.
-    if let Some(first) = changes.first()
-        && *serving_rules.rules
-            != with_algorithm(serving_rules.rules.algorithm, configured, namespaces)?
-    {
+    if let Some(first) = changes.first() {
         let file = file.path().display();
         tracing::warn!(
             workspace = %configured.name,

@@ -1,9 +1,8 @@
 //! The use cases that administer a workspace: rules, privacy, webhooks and access keys.
 
 use acquaint_api::changes::{
-    DeadLettersBody, DeliveriesBody, DeliveryBody, WebhookSecretBody, WebhooksBody,
+    DeadLettersBody, DeliveriesBody, DeliveryBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
 };
-use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{EpochBody, RebuildBody, RebuildRequest, RulesBody, RulesRequest};
@@ -26,8 +25,7 @@ impl Authorized<Admin> {
         /// The webhooks, without their secrets.
         webhooks() -> WebhooksBody = webhooks.list_webhooks;
         /// Creates a webhook.
-        subscribe_webhook(request: &SubscriptionRequest) -> WebhookSecretBody
-            = webhooks.subscribe_webhook;
+        create_webhook(request: &NewWebhookBody) -> WebhookSecretBody = webhooks.create_webhook;
         /// Deletes a webhook.
         delete_webhook(id: &str) -> () = webhooks.delete_webhook;
         /// Gives a webhook a new secret.

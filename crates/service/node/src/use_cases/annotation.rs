@@ -18,18 +18,18 @@ impl Authorized<Admin> {
     }
 
     /// The volume of the stored texts without an annotation.
-    pub fn preview_annotation_history(
-        &self,
-        request: AnnotationHistoryRequest,
-    ) -> Running<'_, AnnotationPreviewBody> {
-        Box::pin(self.node.annotations.preview_history(&self.caller, request))
+    pub fn preview_annotation_history<'a>(
+        &'a self,
+        request: &'a AnnotationHistoryRequest,
+    ) -> Running<'a, AnnotationPreviewBody> {
+        Box::pin(self.node.annotations.preview_history(&self.caller, *request))
     }
 
     /// Begins to send the stored texts to the model.
-    pub fn annotate_history(
-        &self,
-        request: AnnotationHistoryRequest,
-    ) -> Running<'_, AnnotationStatusBody> {
-        Box::pin(self.node.annotations.annotate_history(&self.caller, request))
+    pub fn annotate_history<'a>(
+        &'a self,
+        request: &'a AnnotationHistoryRequest,
+    ) -> Running<'a, AnnotationStatusBody> {
+        Box::pin(self.node.annotations.annotate_history(&self.caller, *request))
     }
 }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use acquaint_access::{Caller, Error as AccessError, Scope};
 use acquaint_api::ProfileKey;
 use acquaint_api::keys::customer_tokens::OWN_KEY;
+use acquaint_customer_view::profile_key;
 use acquaint_error::Error;
-use acquaint_query::profile_key;
 use acquaint_replica::{Freshness, ReadGuarantee};
 use futures::future::BoxFuture;
 
@@ -82,7 +82,7 @@ impl<S> Authorized<S> {
     pub(super) async fn own<'a>(&'a self, key: &'a ProfileKey) -> Result<&'a ProfileKey, Error> {
         let Some(own) = &self.caller.confinement else { return Ok(key) };
         if own.key != *key {
-            Box::pin(self.node.query.check_own_key(&self.caller, own.key.clone(), key.clone()))
+            Box::pin(self.node.reads.check_own_key(&self.caller, own.key.clone(), key.clone()))
                 .await?;
         }
         Ok(&own.key)

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Operation};
 use acquaint_api::ErrorCode;
-use acquaint_api::ReloadReport;
 use acquaint_api::cluster::{
-    AdmissionBody, AdmitBody, ApplyLayoutBody, BackupBody, ClusterBody, ComparisonsBody,
-    LayoutBody, LayoutsBody, PlanLayoutBody, ProcessBody, QuotasBody, WorkersBody, WorkspacesBody,
+    AdmissionBody, AdmitBody, ApplyLayoutBody, BackupBody, ClusterBody, ComparisonsBody, DrainBody,
+    LayoutBody, LayoutsBody, PlanLayoutBody, ProcessBody, QuotasBody, ReloadBody, TransferBody,
+    WorkersBody, WorkspacesBody,
 };
 use acquaint_consensus::NodeId;
 use acquaint_error::Error;
@@ -72,41 +72,47 @@ impl ClusterAccess {
     }
 
     /// Gives a new node its id.
-    pub fn admit_node(&self, node: AdmitBody) -> Running<'_, AdmissionBody> {
-        self.change(Action::AdmitNode.on(&node.peer_address), self.node.admit_node(node))
+    pub fn admit_node<'a>(&'a self, node: &'a AdmitBody) -> Running<'a, AdmissionBody> {
+        self.change(Action::AdmitNode.on(&node.peer_address), self.node.admit_node(node.clone()))
     }
 
     /// Adds an admitted node to the groups, without a vote.
-    pub fn add_learner(&self, node: NodeId) -> Running<'_, ()> {
-        self.change(Action::AddLearner.on(&node.0.to_string()), self.node.add_learner(node))
+    pub fn add_learner(&self, node: u64) -> Running<'_, ()> {
+        self.change(Action::AddLearner.on(&node.to_string()), self.node.add_learner(NodeId(node)))
     }
 
     /// Adds an admitted node as a read replica.
-    pub fn add_read_replica(&self, node: NodeId) -> Running<'_, ()> {
+    pub fn add_read_replica(&self, node: u64) -> Running<'_, ()> {
         self.change(
-            Action::AddReadReplica.on(&node.0.to_string()),
-            self.node.add_read_replica(node),
+            Action::AddReadReplica.on(&node.to_string()),
+            self.node.add_read_replica(NodeId(node)),
         )
     }
 
     /// Makes a learner a voter.
-    pub fn promote_node(&self, node: NodeId) -> Running<'_, ()> {
-        self.change(Action::PromoteNode.on(&node.0.to_string()), self.node.promote_node(node))
+    pub fn promote_node(&self, node: u64) -> Running<'_, ()> {
+        self.change(Action::PromoteNode.on(&node.to_string()), self.node.promote_node(NodeId(node)))
     }
 
     /// Moves the leaderships away from a node, or allows them again.
-    pub fn drain_node(&self, node: NodeId, draining: bool) -> Running<'_, ()> {
-        self.change(Action::DrainNode.on(&node.0.to_string()), self.node.drain_node(node, draining))
+    pub fn drain_node<'a>(&'a self, node: u64, request: &'a DrainBody) -> Running<'a, ()> {
+        let drain = self.node.drain_node(NodeId(node), request.draining);
+        self.change(Action::DrainNode.on(&node.to_string()), drain)
     }
 
     /// Removes a node from the cluster.
-    pub fn remove_node(&self, node: NodeId) -> Running<'_, ()> {
-        self.change(Action::RemoveNode.on(&node.0.to_string()), self.node.remove_node(node))
+    pub fn remove_node(&self, node: u64) -> Running<'_, ()> {
+        self.change(Action::RemoveNode.on(&node.to_string()), self.node.remove_node(NodeId(node)))
     }
 
     /// Makes a node the leader of a group.
-    pub fn transfer_leader<'a>(&'a self, group: &'a str, to: NodeId) -> Running<'a, ()> {
-        self.change(Action::TransferLeader.on(group), self.node.transfer_leader(group, to))
+    pub fn transfer_leader<'a>(
+        &'a self,
+        group: &'a str,
+        request: &'a TransferBody,
+    ) -> Running<'a, ()> {
+        let transfer = self.node.transfer_leader(group, NodeId(request.to));
+        self.change(Action::TransferLeader.on(group), transfer)
     }
 
     /// Compares the replicas of each group.
@@ -115,13 +121,13 @@ impl ClusterAccess {
     }
 
     /// Plans a layout.
-    pub fn plan_layout(&self, request: PlanLayoutBody) -> Running<'_, LayoutBody> {
-        self.change(Action::PlanLayout, self.node.plan_layout(request))
+    pub fn plan_layout<'a>(&'a self, request: &'a PlanLayoutBody) -> Running<'a, LayoutBody> {
+        self.change(Action::PlanLayout, self.node.plan_layout(*request))
     }
 
     /// Applies the planned layout.
-    pub fn apply_layout(&self, request: ApplyLayoutBody) -> Running<'_, ()> {
-        self.change(Action::ApplyLayout, self.node.apply_layout(request))
+    pub fn apply_layout<'a>(&'a self, request: &'a ApplyLayoutBody) -> Running<'a, ()> {
+        self.change(Action::ApplyLayout, self.node.apply_layout(request.clone()))
     }
 
     /// Requests a new base of the backup.
@@ -135,7 +141,7 @@ impl ClusterAccess {
     }
 
     /// Reads the configuration of this node again.
-    pub fn reload(&self) -> Running<'_, ReloadReport> {
+    pub fn reload(&self) -> Running<'_, ReloadBody> {
         self.change(Action::ReloadConfiguration, self.node.reload())
     }
 

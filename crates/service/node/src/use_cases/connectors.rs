@@ -15,7 +15,6 @@ use acquaint_access::{Caller, Scope, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::context::ContextQuery;
 use acquaint_api::limits::BATCH_PARSED_BYTES_MAX;
-use acquaint_api::story::Period;
 use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::tracking::{Message, RejectReason, Verdict, VerdictKind};
 use acquaint_connector::{BODY_BYTES_MAX, Error as ConnectorError, Protocol, Request};
@@ -178,8 +177,8 @@ impl ConnectorAccess {
         let purposes = Arc::new(self.listening.connector.config.purpose.iter().cloned().collect());
         let caller = Caller { purposes, ..self.caller(Scope::ProfilesRead) };
         let reader = Authorized::<ReadOne>::new(&self.node, caller).map_err(Error::from)?;
-        let (query, period) = (ContextQuery::default(), Period::default());
-        let read = reader.context(key, &query, &period, &ReadGuarantee::default()).await?;
+        let query = ContextQuery::default();
+        let read = reader.context(key, &query, &ReadGuarantee::default()).await?;
         // The texts of these errors can quote the key.
         match read.outcome.map_err(|error| error.code()) {
             Ok(context) => Ok(context.id.and(context.text)),

@@ -4,14 +4,15 @@ use std::time::Duration;
 
 use acquaint_api::context::{ContextBody, ContextQuery};
 use acquaint_api::profiles::{
-    ClaimedProfileBody, ConsentPurposesBody, ConsentPurposesQuery, IdentifiersBody, StatedBody,
+    ConsentPurposesBody, ConsentPurposesQuery, IdentifiersBody, ProfileBody, StatedBody,
     StatementRequest, TimelinePage,
 };
-use acquaint_api::story::Period;
+use acquaint_api::story::{Period, StoryQuery};
 use acquaint_api::{ProfileKey, ServiceError, TimelineQuery};
+use acquaint_customer_view::TimelineOptions;
 use acquaint_error::Error;
 use acquaint_ingest::Attempt;
-use acquaint_query::{LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions};
+use acquaint_query::{LookupOptions, RecallOptions, StoryPart};
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
 
@@ -42,7 +43,7 @@ impl Authorized<ReadOne> {
         key: &'a ProfileKey,
         options: &'a LookupOptions,
         at: &'a ReadGuarantee,
-    ) -> Reading<'a, ClaimedProfileBody> {
+    ) -> Reading<'a, ProfileBody> {
         let members = if options.reads_accounts() { self.as_member(key) } else { Vec::new() };
         self.read_members(members, at, async move {
             self.node.query.lookup_body(&self.caller, self.own(key).await?, options).await
@@ -54,7 +55,6 @@ impl Authorized<ReadOne> {
         &'a self,
         key: &'a str,
         query: &'a ContextQuery,
-        period: &'a Period,
         at: &'a ReadGuarantee,
     ) -> Running<'a, Read<ContextBody, ServiceError>> {
         let members = self.key(key).map(|key| self.as_member(&key)).unwrap_or_default();
@@ -65,7 +65,7 @@ impl Authorized<ReadOne> {
                 |max: &u64| !self.node.local.is_recent(Some(Duration::from_millis(*max)));
             let query = &mut query.clone();
             query.at.max_staleness_ms = at.max_staleness_ms.filter(is_lenient);
-            acquaint_context::context_with_period(&self.service(), key, query, period, now).await
+            acquaint_context::context(&self.service(), key, query, now).await
         })
     }
 
@@ -128,21 +128,24 @@ impl Authorized<ReadOne> {
         &'a self,
         key: ProfileKey,
         part: StoryPart,
-        options: StoryOptions,
+        query: StoryQuery,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, Bytes> {
         self.read_own(key, at, move |key| {
-            self.node.query.story_page(&self.caller, key, part, options)
+            self.node.query.story_page(&self.caller, key, part, query)
         })
     }
 
     /// All identifiers of a customer.
     pub fn identifiers<'a>(
         &'a self,
-        key: ProfileKey,
+        key: &'a str,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, IdentifiersBody> {
-        self.read_own(key, at, |key| self.node.query.identifiers(&self.caller, key))
+        Box::pin(async move {
+            let key = self.key(key)?;
+            self.read_own(key, at, |key| self.node.query.identifiers(&self.caller, key)).await
+        })
     }
 
     /// The filters of a timeline, with instants in place of days of the workspace.

@@ -94,7 +94,7 @@ impl Authorized<ProfilesRead> {
 impl<S> Authorized<S> {
     /// The preferences of customers who have none.
     pub fn default_preferences(&self) -> BTreeMap<String, Value> {
-        self.node.query.default_preferences(self.caller.workspace)
+        self.node.local.default_preferences(self.caller.workspace)
     }
 
     /// Parses the JSON of a profile, within the budget of a read.

@@ -37,12 +37,15 @@ impl Authorized<Erase> {
     }
 
     /// Replaces the policy of retention.
-    pub fn set_retention(&self, policy: RetentionPolicy) -> Running<'_, RetentionBody> {
-        Box::pin(self.node.lifecycle.set_retention(&self.caller, policy))
+    pub fn set_retention<'a>(&'a self, policy: &'a RetentionPolicy) -> Running<'a, RetentionBody> {
+        Box::pin(self.node.lifecycle.set_retention(&self.caller, *policy))
     }
 
     /// The data that a policy would remove.
-    pub fn preview_retention(&self, policy: RetentionPolicy) -> Running<'_, RetentionPreviewBody> {
-        Box::pin(self.node.lifecycle.preview_retention(&self.caller, policy))
+    pub fn preview_retention<'a>(
+        &'a self,
+        policy: &'a RetentionPolicy,
+    ) -> Running<'a, RetentionPreviewBody> {
+        Box::pin(self.node.lifecycle.preview_retention(&self.caller, *policy))
     }
 }

@@ -1,17 +1,16 @@
 //! The use cases of computed traits, segments and measures.
 
 use acquaint_api::experience::{
-    CatalogBody, CheckedComputedTrait, CommentsBody, ComputedTraitBody, ComputedTraitRequest,
-    ComputedTraitsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
+    ExperienceBody, ExperienceSettings, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
     MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody,
     OptOutsQuery, Overview, PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody,
     SegmentBody, SegmentRequest, SegmentsBody,
 };
 use acquaint_replica::ReadGuarantee;
-use serde_json::Value;
 
 use super::Authorized;
-use super::authorized::Reading;
+use super::authorized::{Reading, Running};
 use super::forwarding::{calls, reads};
 use super::scopes::{Admin, ProfilesRead};
 
@@ -82,21 +81,24 @@ impl Authorized<ProfilesRead> {
 
 impl Authorized<Admin> {
     calls! {
-        /// Stores a computed trait.
+        /// Stores a computed trait, with warnings if it reads nothing.
         put_computed_trait(name: &str, request: &ComputedTraitRequest) -> ComputedTraitBody
             = segments.put_computed_trait;
-        /// The same, with warnings if it reads nothing.
-        put_checked_computed_trait(name: &str, request: &ComputedTraitRequest)
-            -> CheckedComputedTrait = segments.put_checked_computed_trait;
         /// Deletes a computed trait.
         delete_computed_trait(name: &str) -> () = segments.delete_computed_trait;
         /// Stores a segment.
         put_segment(name: &str, request: &SegmentRequest) -> SegmentBody = segments.put_segment;
         /// Deletes a segment.
         delete_segment(name: &str) -> () = segments.delete_segment;
-        /// Replaces the settings of the measures.
-        set_experience(request: &Value) -> ExperienceBody = segments.set_experience;
         /// Fits the forecast to the orders.
         fit_forecast(request: &ForecastRequest) -> ForecastBody = segments.fit_forecast;
+    }
+
+    /// Replaces the settings of the measures.
+    pub fn set_experience<'a>(
+        &'a self,
+        settings: &'a ExperienceSettings,
+    ) -> Running<'a, ExperienceBody> {
+        Box::pin(self.node.segments.set_experience(&self.caller, &settings.0))
     }
 }

@@ -1,38 +1,32 @@
 //! The use cases that review and correct identity.
 
-use acquaint_api::DoctorReport;
+use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{
     DoctorBody, FactBody, FactRequest, FactStatement, FactsBody, RulesBody, RulesTextBody,
 };
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
+    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
 };
-use acquaint_api::review::{
-    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody,
-};
-use acquaint_api::tracking::{SourcesBody, SourcesReport};
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use acquaint_api::tracking::SourcesBody;
+use acquaint_error::Error;
 use acquaint_replica::ReadGuarantee;
 
 use super::Authorized;
 use super::authorized::{Reading, Running};
-use super::forwarding::{calls, reads, recent_reads};
+use super::forwarding::{calls, reads};
 use super::scopes::{FactsRead, FactsWrite, Restore};
 
 impl Authorized<FactsRead> {
     reads! {
         /// The facts of the workspace.
         facts() -> FactsBody = reports.list_facts;
-        /// The same with the consents that it would change.
-        fact_effect(statement: &FactStatement) -> FactEffectBody = preview_fact;
+        /// The profiles and consents that a fact would change.
+        preview_fact(statement: &FactStatement) -> PreviewBody = preview_fact;
         /// The pairs that a step of a bulk merge would link.
-        preview_duplicates(request: &BulkMergeStep) -> BulkMergeBody = preview_duplicates;
+        preview_duplicates(request: &BulkMergeRequest) -> BulkMergeBody = preview_duplicates;
         /// The bulk merges.
         merge_runs() -> MergeRunsBody = merge_runs;
-    }
-
-    recent_reads! {
-        /// The problems that keep customers apart.
-        doctor() -> DoctorBody = reports.examine_identity;
     }
 
     calls! {
@@ -40,13 +34,8 @@ impl Authorized<FactsRead> {
         rules() -> RulesBody = rules;
     }
 
-    /// The sources, with their messages by verdict.
+    /// The sources, with their messages by verdict and all that their connectors have left out.
     pub fn sources(&self) -> Running<'_, SourcesBody> {
-        Box::pin(async { Ok(self.sources_report().await?.list) })
-    }
-
-    /// The same, with all that their connectors have left out.
-    pub fn sources_report(&self) -> Running<'_, SourcesReport> {
         self.recent(async move {
             let sources = self.node.reports.list_sources(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
@@ -54,44 +43,37 @@ impl Authorized<FactsRead> {
         })
     }
 
-    /// The effect that a fact would have.
-    pub fn preview_fact<'a>(
-        &'a self,
-        statement: &'a FactStatement,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, PreviewBody> {
-        let effect = self.node.preview_fact(&self.caller, statement);
-        self.read(at, async { Ok(effect.await?.profiles) })
-    }
-
     /// A page of the refused links.
     pub fn merge_candidates<'a>(
         &'a self,
-        page: Option<&'a str>,
-        limit: Option<usize>,
+        query: &'a ReviewQuery,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MergeCandidatesBody> {
-        self.read(at, self.node.reports.list_candidates(&self.caller, page, limit))
+        self.read(
+            at,
+            self.node.reports.list_candidates(&self.caller, query.page.as_deref(), query.limit),
+        )
     }
 
     /// A page of the identifiers that many share.
     pub fn hubs<'a>(
         &'a self,
-        page: Option<&'a str>,
-        limit: Option<usize>,
+        query: &'a ReviewQuery,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, HubsBody> {
-        self.read(at, self.node.reports.list_hubs(&self.caller, page, limit))
+        self.read(at, self.node.reports.list_hubs(&self.caller, query.page.as_deref(), query.limit))
     }
 
     /// A page of the latest merges.
     pub fn merges<'a>(
         &'a self,
-        page: Option<&'a str>,
-        limit: Option<usize>,
+        query: &'a ReviewQuery,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MergesBody> {
-        self.read(at, self.node.reports.list_merges(&self.caller, page, limit))
+        self.read(
+            at,
+            self.node.reports.list_merges(&self.caller, query.page.as_deref(), query.limit),
+        )
     }
 
     /// A page of the probable duplicates.
@@ -103,13 +85,13 @@ impl Authorized<FactsRead> {
         self.read(at, self.node.duplicates.duplicates(&self.caller, query, at))
     }
 
-    /// The same, with the warnings about the secrets of the workspace.
-    pub fn doctor_report(&self) -> Running<'_, DoctorReport> {
-        Box::pin(async {
-            let check = self.doctor().await?;
+    /// The problems that keep customers apart, and the warnings about the secrets of the workspace.
+    pub fn doctor(&self) -> Running<'_, DoctorBody> {
+        self.recent(async move {
+            let mut check = self.node.reports.examine_identity(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
-            let warnings = self.node.secret_warnings(&[workspace]);
-            Ok(DoctorReport::new(check, warnings))
+            check.warnings = self.node.secret_warnings(&[workspace]);
+            Ok(check)
         })
     }
 
@@ -126,15 +108,21 @@ impl Authorized<FactsWrite> {
         /// Undoes a fact.
         undo_fact(id: &str) -> () = undo_fact;
         /// Does a step of a bulk merge.
-        merge_duplicates(request: &BulkMergeStep) -> BulkMergeBody = merge_duplicates;
-        /// Undoes a bulk merge.
-        undo_merge_run(id: &str) -> MergeRunBody = undo_merge_run;
+        merge_duplicates(request: &BulkMergeRequest) -> BulkMergeBody = merge_duplicates;
+        /// Undoes the next part of a bulk merge.
+        undo_merge_step(id: &str) -> MergeRunBody = undo_merge_run;
     }
 }
 
 impl Authorized<Restore> {
-    /// Stores a fact of an export.
-    pub fn restore_fact<'a>(&'a self, fact: &'a FactBody) -> Running<'a, FactBody> {
-        Box::pin(self.node.restore_fact(&self.caller, fact))
+    /// Stores a fact of an export under its id.
+    pub fn restore_fact<'a>(&'a self, id: &'a str, fact: &'a FactBody) -> Running<'a, FactBody> {
+        Box::pin(async move {
+            if fact.id != id {
+                let message = "invalid `id`: expected that of the path";
+                return Err(Error::refused(ErrorCode::InvalidRequest, message));
+            }
+            self.node.restore_fact(&self.caller, fact).await
+        })
     }
 }

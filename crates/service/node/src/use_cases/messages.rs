@@ -34,11 +34,6 @@ impl Authorized<Ingest> {
         Box::pin(self.node.ingest.ingest_all(&self.caller, messages, options))
     }
 
-    /// Whether the caller's messages can get the mark of an import run.
-    pub fn marks_imports(&self) -> bool {
-        self.node.ingest.marks_imports(&self.caller)
-    }
-
     /// The customer who proves a login, as JSON.
     pub fn own_profile<'a>(
         &'a self,

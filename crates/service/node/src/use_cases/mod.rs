@@ -7,6 +7,8 @@
 //!
 //! - A use case is a method of [`Authorized`] with its scope, so no caller reaches it without the
 //!   scope. Those of the cluster are methods of [`ClusterAccess`], which records them.
+//! - The use case of a [plain operation](acquaint_api::operations) has the name and the arguments
+//!   of its declaration. Its route and its method of `Service` call it, or do not compile.
 //! - A token for one customer has only the use cases of `customer`. All others refuse it.
 //! - A read takes its guarantee, waits for it, and reports its freshness with the outcome.
 //! - Futures are boxed, because the compiler copies the body of an `async fn` into each crate that
@@ -34,6 +36,5 @@ mod service;
 pub use authorized::Authorized;
 pub use cluster::{ClusterAccess, NOT_READY};
 pub use connectors::{ConnectorAccess, Delivered, DeliveryError};
-pub use exports::Chunks;
-pub use read::{Reached, Read};
+pub use read::{Chunks, Reached, Read};
 pub use service::NodeService;

@@ -3,6 +3,11 @@
 use acquaint_api::Position;
 use acquaint_error::Error;
 use acquaint_replica::Freshness;
+use bytes::Bytes;
+use tokio::sync::mpsc::Receiver;
+
+/// The parts of an export. An early end sends an error last.
+pub type Chunks = Receiver<Result<Bytes, Error>>;
 
 /// The guarantees that a read has kept.
 #[derive(Debug)]

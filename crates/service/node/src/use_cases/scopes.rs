@@ -2,8 +2,13 @@
 
 use acquaint_access::Scope;
 
+use super::{Authorized, ClusterAccess};
+
 /// A scope as a type.
-pub trait ScopeMarker: Send + Sync + 'static {
+pub trait ScopeMarker: Sized + Send + Sync + 'static {
+    /// The caller whose methods are the use cases of the scope.
+    type Access: From<Authorized<Self>>;
+
     /// The scope that a token must have.
     const SCOPE: Scope;
     /// Whether a token for one customer will do. Each use case must then keep it to this customer.
@@ -17,6 +22,8 @@ macro_rules! scope_markers {
         pub enum $scope {}
 
         impl ScopeMarker for $scope {
+            type Access = Authorized<Self>;
+
             const SCOPE: Scope = Scope::$scope;
         }
     )*};
@@ -33,14 +40,24 @@ scope_markers!(
     Erase,
     Admin,
     AuditRead,
-    KeysAdmin,
-    ClusterAdmin
+    KeysAdmin
 );
+
+/// The scope `ClusterAdmin`, whose use cases work before the node is ready.
+pub enum ClusterAdmin {}
+
+impl ScopeMarker for ClusterAdmin {
+    type Access = ClusterAccess;
+
+    const SCOPE: Scope = Scope::ClusterAdmin;
+}
 
 /// The scope `profiles:read` for the use cases about one key, which a token for one customer has.
 pub enum ReadOne {}
 
 impl ScopeMarker for ReadOne {
+    type Access = Authorized<Self>;
+
     const SCOPE: Scope = Scope::ProfilesRead;
     const ADMITS_CONFINED: bool = true;
 }
@@ -49,6 +66,8 @@ impl ScopeMarker for ReadOne {
 pub enum StateOne {}
 
 impl ScopeMarker for StateOne {
+    type Access = Authorized<Self>;
+
     const SCOPE: Scope = Scope::Ingest;
     const ADMITS_CONFINED: bool = true;
 }

@@ -1,101 +1,56 @@
 //! The use cases of a node for one caller, as a [`Service`].
 //!
-//! It only translates: the requests of the API into the arguments of a use case, and JSON into the
-//! types of the API.
+//! It only checks the scope and translates: the requests of the API into the arguments of a use
+//! case, and JSON into the types of the API.
 
 use std::sync::Arc;
 
 use acquaint_access::Caller;
-use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_api::audit::AuditQuery;
-use acquaint_api::changes::{
-    ChangesBody, ChangesQuery, DeadLettersBody, DeliveriesBody, DeliveryBody, NewWebhookBody,
-    WebhookSecretBody, WebhooksBody,
-};
-use acquaint_api::cluster::{
-    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, LayoutsBody, QuotasBody, WorkersBody,
-    WorkspacesBody,
-};
-use acquaint_api::erasure::{
-    ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
-};
-use acquaint_api::imports::{
-    ImportReport, ImportRun, ImportRunsBody, ImportUndoBody, ImportUndoRequest, ImportsQuery,
-    KeptRefusalsBody, KeptRefusalsQuery, SnapshotBody,
-};
-use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
-use acquaint_api::privacy::{PolicyBody, PolicyRequest};
-use acquaint_api::profiles::{
-    ConsentPurposesBody, ConsentPurposesQuery, DoctorBody, EpochBody, ExplanationBody, FactBody,
-    FactRequest, FactStatement, FactsBody, GraphBody, HealthBody, IdentifiersBody, LookupBody,
-    LookupRequest, ProfileBody, ProfileQuery, RebuildBody, RebuildRequest, RecallQuery, RulesBody,
-    RulesRequest, RulesTextBody, StatedBody, StatementRequest, SubjectQuery, TimelinePage,
-    TimelineQuery, TraitHistoryBody, TraitHistoryQuery,
-};
-use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
-use acquaint_api::review::{
-    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
-};
-use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_api::story::{
-    ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery, Tallied,
-};
-use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
-use acquaint_api::{
-    DoctorReport, NdjsonStream, ReadOptions, Reply, Service, ServiceError, experience as cx,
-};
+use acquaint_api::operations::bodies::*;
+use acquaint_api::{NdjsonStream, Reply, Service, ServiceError};
+use acquaint_customer_view::{TimelineOptions, profile_key};
 use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
-use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions, parsed,
-    profile_key,
-};
+use acquaint_query::{AuditFilters, LookupOptions, RecallOptions, StoryPart, parsed};
 use acquaint_replica::ReadGuarantee;
 use serde::de::DeserializeOwned;
 
 use super::messages::batch;
 use super::scopes::{
-    Admin, AuditRead, ChangesRead, Erase, Export, FactsRead, FactsWrite, Ingest, KeysAdmin,
-    ProfilesRead, ReadOne, ScopeMarker, StateOne,
+    self, AuditRead, ChangesRead, Export, FactsRead, Ingest, ProfilesRead, ReadOne, ScopeMarker,
+    StateOne,
 };
-use super::{Authorized, Chunks, ClusterAccess};
-use crate::{Node, NodeId};
+use super::{Authorized, Chunks};
+use crate::Node;
 
-/// Implements the reads whose use case has the same name and arguments, each with its scope.
-macro_rules! reads {
-    ($($scope:ident $name:ident($($argument:ident: $type:ty),*) -> $body:ty;)*) => {$(
-        async fn $name(
-            &self,
-            $($argument: $type,)*
-            at: &ReadOptions,
-        ) -> Result<$body, ServiceError> {
-            let (reader, at) = self.reader::<$scope>(at)?;
-            Ok(reader.$name($($argument,)* &at).await?.outcome?)
+/// Implements a method by the use case with the same name and arguments, for a caller who has the
+/// scope.
+macro_rules! forward {
+    (
+        $(#[$doc:meta])*
+        fn $name:ident($($argument:ident: $type:ty,)*) -> $response:ty;
+        read [] scope $scope:ident $($rest:tt)*
+    ) => {
+        fn $name<'a>(&'a self, $($argument: $type),*) -> Reply<'a, $response> {
+            Box::pin(async move {
+                let caller = self.access::<scopes::$scope>()?;
+                Ok(caller.$name($($argument),*).await?)
+            })
         }
-    )*};
-}
-
-/// The same for the methods without the options of a read.
-macro_rules! calls {
-    ($($scope:ident $name:ident($($argument:ident: $type:ty),*) -> $body:ty;)*) => {$(
-        async fn $name(&self, $($argument: $type),*) -> Result<$body, ServiceError> {
-            Ok(self.with::<$scope>()?.$name($($argument),*).await?)
+    };
+    (
+        $(#[$doc:meta])*
+        fn $name:ident($($argument:ident: $type:ty,)*) -> $response:ty;
+        read [$at:ident $tagging:ident] scope $scope:ident $($rest:tt)*
+    ) => {
+        fn $name<'a>(&'a self, $($argument: $type,)* $at: &'a ReadOptions) -> Reply<'a, $response> {
+            Box::pin(async move {
+                let (reader, at) = self.reader::<scopes::$scope>($at)?;
+                Ok(reader.$name($($argument,)* &at).await?.outcome?)
+            })
         }
-    )*};
-}
-
-/// Implements the reads of a part of a story, without and with its tally.
-macro_rules! story_pages {
-    ($($part:ident $plain:ident $tallied:ident -> $page:ty;)*) => {$(
-        fn $plain(&self, key: &str, query: &StoryQuery) -> impl Reply<$page> {
-            self.story_page(key, StoryPart::$part, query.clone().into())
-        }
-
-        fn $tallied(&self, key: &str, of: &StoryQuery, days: &Period) -> impl Reply<Tallied<$page>> {
-            let options = StoryOptions { query: of.clone(), period: days.clone(), tally: true };
-            self.story_page(key, StoryPart::$part, options)
-        }
-    )*};
+    };
 }
 
 /// The use cases of a node for an authenticated caller.
@@ -116,6 +71,11 @@ impl NodeService {
         Ok(Authorized::new(&self.node, self.caller.clone())?)
     }
 
+    /// The same as the type that has the use cases of the scope.
+    fn access<S: ScopeMarker>(&self) -> Result<S::Access, Error> {
+        self.with::<S>().map(S::Access::from)
+    }
+
     /// The caller of a read for the purpose of its options, with the guarantee that they ask for.
     fn reader<S: ScopeMarker>(
         &self,
@@ -126,359 +86,238 @@ impl NodeService {
         Ok((reader, ReadGuarantee::try_from(at.clone())?))
     }
 
-    fn administrator(&self) -> Result<ClusterAccess, Error> {
-        self.with().map(ClusterAccess::from)
-    }
-
     async fn story_page<P: DeserializeOwned>(
         &self,
         key: &str,
         part: StoryPart,
-        options: StoryOptions,
+        query: &StoryQuery,
     ) -> Result<P, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&options.query.at)?;
-        let json = reader.story_page(reader.key(key)?, part, options, &at).await?.outcome?;
+        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+        let json = reader.story_page(reader.key(key)?, part, query.clone(), &at).await?.outcome?;
         Ok(parsed::body(&json)?)
-    }
-
-    async fn recalled<P: DeserializeOwned>(
-        &self,
-        key: &str,
-        query: &RecallQuery,
-        tally: bool,
-    ) -> Result<P, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&query.timeline.at)?;
-        let (key, timeline) = (reader.key(key)?, reader.with_instants(query.timeline.clone())?);
-        let options = RecallOptions::new(&RecallQuery { q: query.q.clone(), timeline }, tally)?;
-        Ok(parsed::body(&reader.recall(key, options, &at).await?.outcome?)?)
     }
 }
 
 impl Service for NodeService {
+    acquaint_api::for_each_operation!(forward);
+
     fn is_for_one_customer(&self) -> bool {
         self.caller.is_confined()
     }
 
-    reads! {
-        Export transitions(query: &cx::TransitionsQuery) -> cx::TransitionsBody;
-        FactsRead preview_fact(statement: &FactStatement) -> PreviewBody;
-        FactsRead fact_effect(statement: &FactStatement) -> FactEffectBody;
-        FactsRead duplicates(query: &DuplicatesQuery) -> DuplicatesBody;
-        ProfilesRead computed_traits() -> cx::ComputedTraitsBody;
-        ProfilesRead computed_trait(name: &str) -> cx::ComputedTraitBody;
-        ProfilesRead accounts(query: &AccountsQuery) -> AccountsBody;
-        ProfilesRead account(id: &str, query: &AccountQuery) -> AccountBody;
-        ProfilesRead segments() -> cx::SegmentsBody;
-        ProfilesRead segment(name: &str) -> cx::SegmentBody;
-        ProfilesRead preview_segment(request: &cx::SegmentRequest) -> cx::MembersBody;
-        ProfilesRead members(name: &str, query: &cx::MembersQuery) -> cx::MembersBody;
-        ProfilesRead catalog() -> cx::CatalogBody;
-        ProfilesRead persona(name: &str) -> cx::PersonaBody;
-        ProfilesRead explain_membership(key: &str, name: &str) -> cx::MembershipBody;
-        ProfilesRead measures(query: &cx::PopulationQuery) -> cx::MeasuresBody;
-        ProfilesRead measure(name: &str, query: &cx::MeasureQuery) -> cx::MeasureBody;
-        ProfilesRead measure_customers(name: &str, query: &cx::MeasureQuery) -> cx::MembersBody;
-        ProfilesRead measure_ranking(name: &str, order: &str, query: &cx::MeasureQuery)
-            -> cx::RankingBody;
-        ProfilesRead journey(query: &cx::PopulationQuery) -> cx::JourneyBody;
-        ProfilesRead overview(query: &cx::MeasureQuery, trends: &[&str]) -> cx::Overview;
-        ProfilesRead queues(query: &cx::QueuesQuery) -> cx::QueuesBody;
-        ProfilesRead opt_outs(query: &cx::OptOutsQuery) -> cx::OptOutsBody;
-        ProfilesRead comments(query: &cx::PopulationQuery) -> cx::CommentsBody;
+    fn ingest<'a>(&'a self, messages: &'a [&'a str]) -> Reply<'a, Report> {
+        Box::pin(async move {
+            let sender = self.with::<Ingest>()?;
+            Ok(sender.ingest(batch(messages)?, &IngestOptions::default()).await?)
+        })
     }
 
-    calls! {
-        StateOne consent_purposes(query: &ConsentPurposesQuery) -> ConsentPurposesBody;
-        Admin put_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
-            -> cx::ComputedTraitBody;
-        Admin put_checked_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
-            -> cx::CheckedComputedTrait;
-        Admin delete_computed_trait(name: &str) -> ();
-        Admin put_segment(name: &str, request: &cx::SegmentRequest) -> cx::SegmentBody;
-        Admin delete_segment(name: &str) -> ();
-        Admin set_experience(request: &serde_json::Value) -> cx::ExperienceBody;
-        Admin fit_forecast(request: &cx::ForecastRequest) -> cx::ForecastBody;
-        Admin webhooks() -> WebhooksBody;
-        Admin subscribe_webhook(request: &cx::SubscriptionRequest) -> WebhookSecretBody;
-        Admin delete_webhook(id: &str) -> ();
-        Admin dead_letters(id: &str) -> DeadLettersBody;
-        Admin rotate_webhook(id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody;
-        Admin webhook_deliveries(id: &str) -> DeliveriesBody;
-        Admin test_webhook(id: &str) -> DeliveryBody;
-        Admin replay_webhook(id: &str) -> ();
-        Admin build_rules(request: &RulesRequest) -> EpochBody;
-        Admin switch_rules(epoch: u32) -> RulesBody;
-        Admin cancel_rules(epoch: u32) -> ();
-        Admin rebuild_identity(request: &RebuildRequest) -> RebuildBody;
-        Admin privacy_policy() -> PolicyBody;
-        Admin set_privacy_policy(request: &PolicyRequest) -> PolicyBody;
-        Erase preview_erasure(request: &ErasureRequest) -> ErasurePreviewBody;
-        Erase erase(id: &str, request: &ErasureRequest) -> ErasureBody;
-        Erase erasure(id: &str) -> ErasureBody;
-        Erase erasures(query: &ErasuresQuery) -> ErasuresBody;
-        Erase lift_suppression(id: &str) -> ErasureBody;
-        Erase dismiss_claimants(id: &str) -> ErasureBody;
-        Erase undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
-        Erase kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
-        Erase import_runs(query: &ImportsQuery) -> ImportRunsBody;
-        ProfilesRead import_snapshot(name: &str, query: &ImportsQuery) -> SnapshotBody;
-        FactsRead sources() -> SourcesBody;
-        FactsRead sources_report() -> SourcesReport;
-        FactsRead doctor() -> DoctorBody;
-        FactsRead doctor_report() -> DoctorReport;
-        FactsRead rules() -> RulesBody;
-        FactsRead rules_text(epoch: u32) -> RulesTextBody;
-        FactsWrite state_fact(fact: &FactRequest) -> FactBody;
-        FactsWrite undo_fact(id: &str) -> ();
-        KeysAdmin keys() -> KeysBody;
-        KeysAdmin create_key(key: &NewKeyBody) -> KeySecretBody;
-        KeysAdmin rotate_key(id: &str, rotation: &RotateKeyBody) -> KeySecretBody;
-        KeysAdmin revoke_key(id: &str) -> ();
-        ProfilesRead experience() -> cx::ExperienceBody;
+    fn ingest_in_run<'a>(&'a self, run: ImportRun, messages: &'a [&'a str]) -> Reply<'a, Report> {
+        Box::pin(async move {
+            let sender = self.with::<Ingest>()?;
+            let options = IngestOptions { import_run: Some(run), ..IngestOptions::default() };
+            Ok(sender.ingest(batch(messages)?, &options).await?)
+        })
     }
 
-    async fn ingest(&self, messages: &[&str]) -> Result<Report, ServiceError> {
-        let sender = self.with::<Ingest>()?;
-        Ok(sender.ingest(batch(messages)?, &IngestOptions::default()).await?)
+    fn state<'a>(&'a self, key: &'a str, statement: &'a StatementRequest) -> Reply<'a, StatedBody> {
+        Box::pin(async move {
+            let sender = self.with::<StateOne>()?;
+            Ok(sender.state(sender.key(key)?, statement).await?)
+        })
     }
 
-    async fn ingest_in_run(
-        &self,
-        run: ImportRun,
-        messages: &[&str],
-    ) -> Result<ImportReport, ServiceError> {
-        let sender = self.with::<Ingest>()?;
-        let marked = sender.marks_imports();
-        let options = IngestOptions { import_run: Some(run), ..IngestOptions::default() };
-        Ok(ImportReport { report: sender.ingest(batch(messages)?, &options).await?, marked })
+    fn consent_purposes<'a>(
+        &'a self,
+        query: &'a ConsentPurposesQuery,
+    ) -> Reply<'a, ConsentPurposesBody> {
+        Box::pin(async move { Ok(self.with::<StateOne>()?.consent_purposes(query).await?) })
     }
 
-    async fn state(
-        &self,
-        key: &str,
-        statement: &StatementRequest,
-    ) -> Result<StatedBody, ServiceError> {
-        let sender = self.with::<StateOne>()?;
-        Ok(sender.state(sender.key(key)?, statement).await?)
+    fn profile<'a>(&'a self, key: &'a str, query: &'a ProfileQuery) -> Reply<'a, ProfileBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+            let key = reader.key(key)?;
+            let options = LookupOptions::try_from(query)?;
+            Ok(reader.profile_body(&key, &options, &at).await?.outcome?)
+        })
     }
 
-    async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
-        Ok(self.profile_with_claimants(key, query).await?.profile)
+    fn profile_as_of<'a>(
+        &'a self,
+        key: &'a str,
+        time: &'a str,
+        query: &'a ProfileQuery,
+    ) -> Reply<'a, ProfileBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+            let read = reader.profile_as_of(reader.key(key)?, time, query.try_into()?, &at);
+            Ok(reader.parsed(read.await?.outcome?)?)
+        })
     }
 
-    async fn profile_with_claimants(
-        &self,
-        key: &str,
-        query: &ProfileQuery,
-    ) -> Result<acquaint_api::profiles::ClaimedProfileBody, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
-        let key = reader.key(key)?;
-        let options = LookupOptions::try_from(query)?;
-        Ok(reader.profile_body(&key, &options, &at).await?.outcome?)
+    fn profiles<'a>(&'a self, request: &'a LookupRequest) -> Reply<'a, LookupBody> {
+        Box::pin(async move {
+            let reader = self.with::<ProfilesRead>()?;
+            let reader = reader.for_purpose(request.purpose.as_deref()).map_err(Error::from)?;
+            let reader = reader.with_proof(request.proof).map_err(Error::from)?;
+            let options = LookupOptions::of_many(request)?;
+            let after =
+                request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
+            let at = ReadGuarantee::try_from(ReadOptions { after, ..ReadOptions::default() })?;
+            let json = reader.profiles(request.keys.clone(), options, &at).await?.outcome?;
+            Ok(reader.selected(&json, &reader.selection(request))?)
+        })
     }
 
-    async fn profiles(&self, request: &LookupRequest) -> Result<LookupBody, ServiceError> {
-        let reader = self.with::<ProfilesRead>()?;
-        let reader = reader.for_purpose(request.purpose.as_deref()).map_err(Error::from)?;
-        let reader = reader.with_proof(request.proof).map_err(Error::from)?;
-        let options = LookupOptions::of_many(request)?;
-        let after = request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
-        let at = ReadGuarantee::try_from(ReadOptions { after, ..ReadOptions::default() })?;
-        let json = reader.profiles(request.keys.clone(), options, &at).await?.outcome?;
-        Ok(reader.selected(&json, &reader.selection(request))?)
+    fn timeline<'a>(&'a self, key: &'a str, query: &'a TimelineQuery) -> Reply<'a, TimelinePage> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+            let key = reader.key(key)?;
+            let query = reader.with_instants(query.clone())?;
+            if query.is_recall() {
+                let json = reader.recall(key, RecallOptions::new(&query)?, &at).await?.outcome?;
+                return Ok(parsed::body(&json)?);
+            }
+            Ok(reader.timeline(key, TimelineOptions::try_from(&query)?, &at).await?.outcome?)
+        })
     }
 
-    async fn timeline(
-        &self,
-        key: &str,
-        query: &TimelineQuery,
-    ) -> Result<TimelinePage, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
-        let key = reader.key(key)?;
-        let options = TimelineOptions::try_from(&reader.with_instants(query.clone())?)?;
-        Ok(reader.timeline(key, options, &at).await?.outcome?)
+    fn trait_history<'a>(
+        &'a self,
+        key: &'a str,
+        name: &'a str,
+        query: &'a TraitHistoryQuery,
+    ) -> Reply<'a, TraitHistoryBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+            let read =
+                reader.trait_history(reader.key(key)?, name.into(), query.to.as_deref(), &at);
+            Ok(parsed::body(&read.await?.outcome?)?)
+        })
     }
 
-    async fn recall(&self, key: &str, query: &RecallQuery) -> Result<TimelinePage, ServiceError> {
-        self.recalled(key, query, false).await
+    fn orders<'a>(&'a self, key: &'a str, query: &'a StoryQuery) -> Reply<'a, OrdersPage> {
+        Box::pin(self.story_page(key, StoryPart::Orders, query))
     }
 
-    fn tallied_timeline(&self, key: &str, of: &RecallQuery) -> impl Reply<Tallied<TimelinePage>> {
-        self.recalled(key, of, true)
+    fn matters<'a>(&'a self, key: &'a str, query: &'a StoryQuery) -> Reply<'a, MattersPage> {
+        Box::pin(self.story_page(key, StoryPart::Matters, query))
     }
 
-    async fn trait_history(
-        &self,
-        key: &str,
-        name: &str,
-        query: &TraitHistoryQuery,
-    ) -> Result<TraitHistoryBody, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
-        let read = reader.trait_history(reader.key(key)?, name.into(), query.to.as_deref(), &at);
-        Ok(parsed::body(&read.await?.outcome?)?)
+    fn conversations<'a>(
+        &'a self,
+        key: &'a str,
+        query: &'a StoryQuery,
+    ) -> Reply<'a, ConversationsPage> {
+        Box::pin(self.story_page(key, StoryPart::Conversations, query))
     }
 
-    async fn profile_as_of(
-        &self,
-        key: &str,
-        time: &str,
-        query: &ProfileQuery,
-    ) -> Result<ProfileBody, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
-        let read = reader.profile_as_of(reader.key(key)?, time, query.try_into()?, &at);
-        Ok(reader.parsed(read.await?.outcome?)?)
+    fn graph<'a>(&'a self, key: &'a str, at: &'a ReadOptions) -> Reply<'a, GraphBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ProfilesRead>(at)?;
+            Ok(reader.graph(profile_key(key)?, &at).await?.outcome?)
+        })
     }
 
-    story_pages! {
-        Orders orders tallied_orders -> OrdersPage;
-        Matters matters tallied_matters -> MattersPage;
-        Conversations conversations tallied_conversations -> ConversationsPage;
+    fn explain<'a>(
+        &'a self,
+        a: &'a str,
+        b: &'a str,
+        at: &'a ReadOptions,
+    ) -> Reply<'a, ExplanationBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ProfilesRead>(at)?;
+            Ok(reader.explain(profile_key(a)?, profile_key(b)?, &at).await?.outcome?)
+        })
     }
 
-    async fn identifiers(
-        &self,
-        key: &str,
-        at: &ReadOptions,
-    ) -> Result<IdentifiersBody, ServiceError> {
-        let (reader, at) = self.reader::<ReadOne>(at)?;
-        Ok(reader.identifiers(reader.key(key)?, &at).await?.outcome?)
+    fn search<'a>(
+        &'a self,
+        request: &'a SearchRequest,
+        at: &'a ReadOptions,
+    ) -> Reply<'a, SearchBody> {
+        Box::pin(async move {
+            let after =
+                request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
+            let at = ReadOptions { after: at.after.clone().or(after), ..at.clone() };
+            let (reader, at) = self.reader::<ProfilesRead>(&at)?;
+            Ok(reader.search(request.clone(), &at).await?.outcome?)
+        })
     }
 
-    async fn graph(&self, key: &str, at: &ReadOptions) -> Result<GraphBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.graph(profile_key(key)?, &at).await?.outcome?)
+    fn members<'a>(
+        &'a self,
+        name: &'a str,
+        query: &'a MembersQuery,
+        at: &'a ReadOptions,
+    ) -> Reply<'a, MembersBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ProfilesRead>(at)?;
+            Ok(reader.members(name, query, &at).await?.outcome?)
+        })
     }
 
-    async fn explain(
-        &self,
-        a: &str,
-        b: &str,
-        at: &ReadOptions,
-    ) -> Result<ExplanationBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.explain(profile_key(a)?, profile_key(b)?, &at).await?.outcome?)
+    fn overview<'a>(
+        &'a self,
+        query: &'a MeasureQuery,
+        trends: &'a [&'a str],
+        at: &'a ReadOptions,
+    ) -> Reply<'a, Overview> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ProfilesRead>(at)?;
+            Ok(reader.overview(query, trends, &at).await?.outcome?)
+        })
     }
 
-    async fn search(
-        &self,
-        request: &SearchRequest,
-        at: &ReadOptions,
-    ) -> Result<SearchBody, ServiceError> {
-        let after = request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
-        let at = ReadOptions { after: at.after.clone().or(after), ..at.clone() };
-        let (reader, at) = self.reader::<ProfilesRead>(&at)?;
-        Ok(reader.search(request.clone(), &at).await?.outcome?)
+    fn changes<'a>(&'a self, query: &'a ChangesQuery) -> Reply<'a, ChangesBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<ChangesRead>(&query.at)?;
+            Ok(reader.changes(query, &at).await?.outcome?)
+        })
     }
 
-    async fn facts(&self) -> Result<FactsBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(&ReadOptions::default())?;
-        Ok(reader.facts(&at).await?.outcome?)
+    fn transitions<'a>(
+        &'a self,
+        query: &'a TransitionsQuery,
+        at: &'a ReadOptions,
+    ) -> Reply<'a, TransitionsBody> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<Export>(at)?;
+            Ok(reader.transitions(query, &at).await?.outcome?)
+        })
     }
 
-    async fn merge_candidates(
-        &self,
-        query: &ReviewQuery,
-    ) -> Result<MergeCandidatesBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(&query.at)?;
-        Ok(reader.merge_candidates(query.page.as_deref(), query.limit, &at).await?.outcome?)
+    fn doctor(&self) -> Reply<'_, DoctorBody> {
+        Box::pin(async move { Ok(self.with::<FactsRead>()?.doctor().await?) })
     }
 
-    async fn hubs(&self, query: &ReviewQuery) -> Result<HubsBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(&query.at)?;
-        Ok(reader.hubs(query.page.as_deref(), query.limit, &at).await?.outcome?)
+    fn export<'a>(&'a self, at: &'a ReadOptions) -> Reply<'a, NdjsonStream> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<Export>(at)?;
+            Ok(stream(reader.export(&at).await?.outcome?))
+        })
     }
 
-    async fn merges(&self, query: &ReviewQuery) -> Result<MergesBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(&query.at)?;
-        Ok(reader.merges(query.page.as_deref(), query.limit, &at).await?.outcome?)
+    fn export_subject<'a>(&'a self, key: &'a str, query: SubjectQuery) -> Reply<'a, NdjsonStream> {
+        Box::pin(async move {
+            Ok(stream(self.with::<Export>()?.export_subject(profile_key(key)?, query).await?))
+        })
     }
 
-    async fn changes(&self, query: &ChangesQuery) -> Result<ChangesBody, ServiceError> {
-        let at = ReadOptions { purpose: query.purpose.clone(), ..ReadOptions::default() };
-        let (reader, at) = self.reader::<ChangesRead>(&at)?;
-        Ok(reader.changes(query, &at).await?.outcome?)
+    fn evidence(&self) -> Reply<'_, NdjsonStream> {
+        Box::pin(async move { Ok(stream(self.with::<Export>()?.evidence().await?)) })
     }
 
-    async fn create_webhook(
-        &self,
-        webhook: &NewWebhookBody,
-    ) -> Result<WebhookSecretBody, ServiceError> {
-        let request = cx::SubscriptionRequest { url: webhook.url.clone(), segments: Vec::new() };
-        self.subscribe_webhook(&request).await
+    fn audit<'a>(&'a self, query: &'a AuditQuery) -> Reply<'a, NdjsonStream> {
+        Box::pin(async move {
+            let (reader, at) = self.reader::<AuditRead>(&query.at)?;
+            Ok(stream(reader.audit(AuditFilters::try_from(query)?, &at).await?.outcome?))
+        })
     }
 
-    async fn export(&self, at: &ReadOptions) -> Result<NdjsonStream, ServiceError> {
-        let (reader, at) = self.reader::<Export>(at)?;
-        Ok(stream(reader.export(&at).await?.outcome?))
-    }
-
-    async fn export_subject(
-        &self,
-        key: &str,
-        query: SubjectQuery,
-    ) -> Result<NdjsonStream, ServiceError> {
-        Ok(stream(self.with::<Export>()?.export_subject(profile_key(key)?, query).await?))
-    }
-
-    async fn evidence(&self) -> Result<NdjsonStream, ServiceError> {
-        Ok(stream(self.with::<Export>()?.evidence().await?))
-    }
-
-    async fn audit(&self, query: &AuditQuery) -> Result<NdjsonStream, ServiceError> {
-        let (reader, at) = self.reader::<AuditRead>(&query.at)?;
-        Ok(stream(reader.audit(AuditFilters::try_from(query)?, &at).await?.outcome?))
-    }
-
-    async fn health(&self) -> Result<HealthBody, ServiceError> {
-        Ok(self.node.health())
-    }
-
-    async fn cluster(&self) -> Result<ClusterBody, ServiceError> {
-        Ok(self.administrator()?.cluster().await?)
-    }
-
-    async fn layout(&self) -> Result<LayoutsBody, ServiceError> {
-        Ok(self.administrator()?.layout().await?)
-    }
-
-    async fn workers(&self) -> Result<WorkersBody, ServiceError> {
-        Ok(self.administrator()?.workers().await?)
-    }
-
-    async fn admit_node(&self, node: &AdmitBody) -> Result<AdmissionBody, ServiceError> {
-        Ok(self.administrator()?.admit_node(node.clone()).await?)
-    }
-
-    async fn add_learner(&self, node: u64) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.add_learner(NodeId(node)).await?)
-    }
-
-    async fn promote_node(&self, node: u64) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.promote_node(NodeId(node)).await?)
-    }
-
-    async fn remove_node(&self, node: u64) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.remove_node(NodeId(node)).await?)
-    }
-
-    async fn drain_node(&self, node: u64, draining: bool) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.drain_node(NodeId(node), draining).await?)
-    }
-
-    async fn transfer_leader(&self, group: &str, to: u64) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.transfer_leader(group, NodeId(to)).await?)
-    }
-
-    async fn compare_states(&self) -> Result<ComparisonsBody, ServiceError> {
-        Ok(self.administrator()?.compare_states().await?)
-    }
-
-    async fn workspaces(&self) -> Result<WorkspacesBody, ServiceError> {
-        Ok(self.administrator()?.workspaces().await?)
-    }
-
-    async fn set_quotas(&self, workspace: &str, quotas: &QuotasBody) -> Result<(), ServiceError> {
-        Ok(self.administrator()?.set_quotas(workspace, quotas).await?)
+    fn health(&self) -> Reply<'_, HealthBody> {
+        Box::pin(async move { Ok(self.node.health()) })
     }
 }
 

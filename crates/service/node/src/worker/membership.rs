@@ -31,7 +31,7 @@ use acquaint_storage::{GroupId, Key, Read};
 use tokio::sync::watch;
 
 use crate::Node;
-use crate::admin::layout::Survey;
+use crate::admin::layout::ClusterSurvey;
 
 /// The longest pause between two rounds.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -196,7 +196,7 @@ async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> 
 }
 
 /// The group whose leader has most leaderships beyond those of another voter, with this voter.
-fn next_transfer(survey: &Survey, unfit: &BTreeSet<NodeId>) -> Option<(GroupId, NodeId)> {
+fn next_transfer(survey: &ClusterSurvey, unfit: &BTreeSet<NodeId>) -> Option<(GroupId, NodeId)> {
     // Every node follows the registry, which this node leads.
     let registry = survey.groups.get(&GroupId::Registry)?;
     let alive = registry.followers.iter().filter(|one| one.is_caught_up()).map(|one| one.node);

@@ -1,12 +1,12 @@
 //! Brings the rules for stories, consents and traits from the configuration to the registry, and
-//! from there to the anchors groups. Both wait until every node knows their commands.
+//! from there to the anchors groups.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_error::Error;
-use acquaint_replica::{Progress, Worker, proposals};
-use acquaint_storage::command::{Command, RegistryCommand};
+use acquaint_replica::{Progress, Worker};
+use acquaint_storage::command::RegistryCommand;
 use tokio::sync::watch;
 
 use crate::Node;
@@ -42,7 +42,10 @@ impl Worker for StoryRulesWriter {
             return Ok(Progress::Finished);
         };
         if node.is_ready() {
-            self.is_configured = self.is_configured || configure_stories(&node).await?;
+            if !self.is_configured {
+                configure_stories(&node).await?;
+                self.is_configured = true;
+            }
             index_stories(&node).await?;
         }
         Ok(Progress::Idle)
@@ -54,10 +57,9 @@ impl Worker for StoryRulesWriter {
     }
 }
 
-/// Writes the configured rules that differ from the registry. Returns false if it is too early.
-pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
+/// Writes the configured rules that differ from the registry.
+pub(crate) async fn configure_stories(node: &Node) -> Result<(), Error> {
     let config = node.local.config();
-    let mut is_complete = true;
     for configured in &config.workspaces {
         let Some(known) = node.local.workspaces().by_name(&configured.name) else { continue };
         let (workspace, rules) = (known.id, configured.story_rules());
@@ -75,13 +77,10 @@ pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
             }),
         ];
         for command in commands.into_iter().flatten() {
-            match proposals::allowed(node.local.store())? >= command.since() {
-                true => node.local.register(command).await.map(drop)?,
-                false => is_complete = false,
-            }
+            node.local.register(command).await?;
         }
     }
-    Ok(is_complete)
+    Ok(())
 }
 
 /// Gives the rules in the registry to the anchors groups that this node leads.
@@ -90,7 +89,7 @@ pub(crate) async fn index_stories(node: &Node) -> Result<(), Error> {
     for group in replica.anchors_groups() {
         if node.local.group(group)?.is_leader() {
             for workspace in node.local.workspaces().all() {
-                replica.index_stories(group, &workspace, COMMAND_TIMEOUT).await?;
+                replica.set_reading(group, &workspace, COMMAND_TIMEOUT).await?;
             }
         }
     }

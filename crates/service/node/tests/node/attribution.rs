@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
+use acquaint_customer_view::TimelineOptions;
 use acquaint_node::Node;
 use acquaint_profile::Day;
-use acquaint_query::TimelineOptions;
 use serde_json::{Value, json};
 
 use super::support::{caller, export, ingest, key, lookup, open};

@@ -6,8 +6,9 @@ use std::time::Duration;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::LookupBody;
 use acquaint_config::Config;
+use acquaint_customer_view::TimelineOptions;
 use acquaint_node::Node;
-use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_query::LookupOptions;
 use acquaint_reports::ExportTimes;
 use futures::FutureExt;
 use serde_json::{Value, json};
@@ -98,7 +99,7 @@ async fn only_a_small_page_in_memory_is_read_without_the_pool() {
 
     let gate = Arc::new(RwLock::new(()));
     let closed = gate.write().await;
-    let (pool, workspace) = (node.query.reads(), caller(&node).workspace);
+    let (pool, workspace) = (node.reads.pool(), caller(&node).workspace);
     let mut held = Vec::new();
     for _ in 0..std::thread::available_parallelism().unwrap().get() {
         let gate = Arc::clone(&gate);
@@ -197,7 +198,7 @@ async fn a_read_ends_when_its_caller_has_gone() {
     tokio::time::sleep(Duration::from_millis(5)).await;
     callers.iter().for_each(tokio::task::JoinHandle::abort);
     node.query.identifiers(&caller(&node), key("user_id:u-1")).await.unwrap();
-    assert_eq!(node.query.reads().waiting(), 0);
+    assert_eq!(node.reads.pool().waiting(), 0);
     node.shutdown().await;
 }
 

@@ -13,7 +13,7 @@ use acquaint_error::Error;
 use acquaint_feed::FeedBounds;
 use acquaint_node::Node;
 
-use super::follower::{all, profile, state};
+use super::feed_reader::{all, profile, state};
 use super::steps::{messages, settle};
 use super::support::{caller, ingest, open, track};
 
@@ -30,7 +30,7 @@ async fn page(
 ) -> Result<ChangesBody, Error> {
     let query =
         ChangesQuery { cursor: cursor.cloned(), limit: Some(limit), ..ChangesQuery::default() };
-    node.query.changes(&caller(node), &query).await
+    node.changes.list(&caller(node), &query).await
 }
 
 impl Copy {
@@ -97,7 +97,7 @@ async fn a_request_waits_for_a_change_of_its_workspace() {
     let query = ChangesQuery { cursor: Some(cursor), wait_seconds: 30, ..ChangesQuery::default() };
     let waiting = tokio::spawn({
         let (node, query) = (Arc::clone(&node), query.clone());
-        async move { node.query.changes(&caller(&node), &query).await.unwrap() }
+        async move { node.changes.list(&caller(&node), &query).await.unwrap() }
     });
     tokio::time::sleep(Duration::from_millis(100)).await;
     assert!(!waiting.is_finished());
@@ -111,7 +111,7 @@ async fn a_request_waits_for_a_change_of_its_workspace() {
     let query = ChangesQuery { cursor: Some(page.cursor), ..query };
     let waiting = tokio::spawn({
         let node = Arc::clone(&node);
-        async move { node.query.changes(&caller(&node), &query).await.unwrap() }
+        async move { node.changes.list(&caller(&node), &query).await.unwrap() }
     });
     tokio::time::sleep(Duration::from_millis(100)).await;
     node.hand_over().await;

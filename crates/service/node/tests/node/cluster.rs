@@ -9,7 +9,6 @@ use acquaint_api::cluster::AdmitBody;
 use acquaint_config::Config;
 use acquaint_error::Error;
 use acquaint_node::{AdmittedNode, Node, NodeId, UnjoinedNode};
-use acquaint_storage::command::COMMANDS;
 use acquaint_testing::free_address;
 use tempfile::TempDir;
 
@@ -28,14 +27,7 @@ pub(super) struct Cluster {
 
 impl Cluster {
     pub(super) async fn start(anchors_groups: u16) -> Self {
-        Self::start_with(anchors_groups, [COMMANDS; 3]).await
-    }
-
-    /// The same, with programs that know the commands up to these versions.
-    pub(super) async fn start_with(anchors_groups: u16, commands: [u16; 3]) -> Self {
-        let mut commands = commands.into_iter();
-        let with_commands = |config: &mut Config| config.cluster.commands = commands.next();
-        Self::start_configured(anchors_groups, with_commands).await
+        Self::start_configured(anchors_groups, |_| ()).await
     }
 
     /// The same, with changes of the configuration of each node.
@@ -57,11 +49,6 @@ impl Cluster {
             nodes.push(next);
         }
         Self { nodes, configs, _directories: directories }
-    }
-
-    /// Starts a node again with a program that knows the commands up to this version.
-    pub(super) async fn restart(&mut self, index: usize, commands: u16) {
-        self.restart_configured(index, |config| config.cluster.commands = Some(commands)).await;
     }
 
     /// Starts a node again with a changed configuration.

@@ -9,8 +9,6 @@ use acquaint_api::privacy::PolicyRequest;
 use acquaint_config::Config;
 use acquaint_identity::Trust;
 use acquaint_node::Node;
-use acquaint_storage::row::AccessKeyRow;
-use acquaint_storage::{GroupId, Key, KeyDigest};
 use serde_json::json;
 
 use super::cluster::{Cluster, join, member_config, stop};
@@ -57,7 +55,7 @@ async fn rotate(node: &Node, overlap_seconds: u32) -> String {
     node.rotate_key(&operator(node), "desk", &rotation).await.unwrap().secret
 }
 
-/// Removes the record of the applied file, which neither 0.3.0 nor a restore has.
+/// Removes the record of the applied file, which a restore lacks.
 fn forget_file(node: &Node) {
     std::fs::remove_file(node.local.config().data_dir.join("applied-config.json")).unwrap();
 }
@@ -147,29 +145,6 @@ async fn only_a_new_secret_brings_a_revoked_key_back() {
     node.revoke_key(&operator(&node), "desk").await.unwrap();
     assert_eq!(accepted(&node, ["fresh-secret"]), [false]);
     node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_secret_that_an_earlier_release_has_forgotten_stays_ended() {
-    for is_revoked in [false, true] {
-        let directory = tempfile::tempdir().unwrap();
-        let node = start(directory.path(), &desk("desk-secret")).await;
-        let rotated = rotate(&node, 0).await;
-        if is_revoked {
-            node.revoke_key(&operator(&node), "desk").await.unwrap();
-        }
-        let key = Key::AccessKey { digest: KeyDigest::of("desk-secret") };
-        let mut batch = node.local.store().batch(GroupId::Registry);
-        assert!(acquaint_storage::Read::get::<AccessKeyRow>(&batch, &key).unwrap().is_some());
-        batch.delete(&key);
-        batch.commit().unwrap();
-        forget_file(&node);
-        let node = restart(node, &desk("desk-secret")).await;
-        assert_eq!(accepted(&node, ["desk-secret", &rotated]), [false, !is_revoked]);
-        let node = restart(node, "").await;
-        assert_eq!(accepted(&node, ["desk-secret", &rotated]), [false; 2]);
-        node.shutdown().await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use acquaint_api::profiles::{
     ExplanationVerdict, FactRequest, FactStatement, LookupBody, RulesRequest,
 };
+use acquaint_customer_view::TimelineOptions;
 use acquaint_ingest::{Ack, IngestOptions};
 use acquaint_node::{Node, NodeId};
-use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_query::LookupOptions;
 use acquaint_replica::ReadGuarantee;
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
-//! An anchors group stops the message of a sender that has not learned of an erasure, and an
-//! erasure without a survey lifts no refusal. No fact passes an erasure.
+//! An anchors group stops the message of a sender that has not learned of an erasure. No fact
+//! passes an erasure.
 
 use std::task::{Context, Waker};
 use std::time::Duration;
@@ -10,12 +10,11 @@ use acquaint_audit::AuditWriter;
 use acquaint_consensus::TokioRuntime;
 use acquaint_node::{Node, Timestamp};
 use acquaint_replica::RunningWorker;
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, COMMANDS, Caused};
-use acquaint_storage::row::{EntryRow, ErasureRow, ErasureSurvey, PayloadRow};
-use acquaint_storage::{GroupId, Key, NameHash, Read, codec};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
+use acquaint_storage::row::{EntryRow, PayloadRow};
+use acquaint_storage::{GroupId, codec};
 use serde_json::{from_value, json};
 
-use super::cluster::Cluster;
 use super::support::{caller, ingest, lookup, open, track, until};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -28,11 +27,10 @@ async fn a_late_command_stores_only_the_messages_of_others() {
     let PayloadRow::Command(command) = codec::decode::<EntryRow>(&entry).unwrap().payload else {
         panic!("no command")
     };
-    let Caused { command: AnchorsCommand::Ingest(mut late), .. } = codec::decode(&command).unwrap()
-    else {
+    let AnchorsCommand::Ingest(mut late) = codec::decode(&command).unwrap() else {
         panic!("no messages")
     };
-    late.messages.iter_mut().for_each(|one| one.interaction.message_id = "2".parse().unwrap());
+    late[0].messages.iter_mut().for_each(|one| one.interaction.message_id = "2".parse().unwrap());
 
     let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
     node.lifecycle.erase(&caller(&node), "e", &request).await.unwrap();
@@ -46,26 +44,6 @@ async fn a_late_command_stores_only_the_messages_of_others() {
     node.local.catch_up().await.unwrap();
     assert!(lookup(&node, "user_id:ada").await.is_err());
     node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_erasure_beside_an_older_node_has_no_survey_and_lifts_no_refusal() {
-    let cluster = Cluster::start_with(1, [ErasureSurvey::COMMANDS - 1, COMMANDS, COMMANDS]).await;
-    let node = &cluster.nodes[1];
-    let allowed = || acquaint_replica::proposals::allowed(node.local.store()).unwrap();
-    until("the earlier commands", || allowed() == ErasureSurvey::COMMANDS - 1).await;
-    ingest(node, &[track("1", "ada", "Viewed")]).await;
-    let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
-    node.lifecycle.erase(&caller(node), "e", &request).await.unwrap();
-    until("the erasure", || !node.local.workspaces().erasures().has_uncleared()).await;
-    let key = Key::Erasure { workspace: caller(node).workspace, id: NameHash::of("e") };
-    let row: ErasureRow = node.local.store().view().get(&key).unwrap().unwrap();
-    assert_eq!((row.plan.survey, row.plan.interactions), (None, 1));
-
-    let context = json!({"consent": {"categoryPreferences": {"ads": true}}});
-    ingest(node, &[json!({"type": "page", "userId": "ada", "context": context})]).await;
-    assert!(lookup(node, "user_id:ada").await.unwrap().consents.unwrap_or_default().is_empty());
-    cluster.shutdown().await;
 }
 
 async fn erase_ada(node: &Node) {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use acquaint_api::tracking::VerdictKind;
 use acquaint_node::Node;
 use acquaint_query::LookupOptions;
-use acquaint_storage::command::JOINED_COMMANDS;
 use futures::FutureExt;
 use futures::future::join_all;
 use serde_json::{Value, json};
@@ -101,10 +100,9 @@ async fn the_threads_for_requests_can_end_while_messages_are_queued() {
 }
 
 /// Sends two requests of each of twenty workspaces at once, and returns the number of commands.
-async fn commands_of_workspaces(commands: u16) -> u64 {
+async fn commands_of_workspaces() -> u64 {
     let directory = tempfile::tempdir().unwrap();
     let mut config = config(directory.path(), 1);
-    config.cluster.commands = Some(commands);
     let names = Vec::from_iter((0..20).map(|number| format!("w{number}")));
     for name in &names {
         config.workspaces.push(config.workspaces[0].clone());
@@ -138,9 +136,7 @@ async fn commands_of_workspaces(commands: u16) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn workspaces_share_commands_once_every_node_can_apply_them() {
-    let shared = commands_of_workspaces(JOINED_COMMANDS).await;
+async fn workspaces_share_commands() {
+    let shared = commands_of_workspaces().await;
     assert!(shared < 20, "{shared} commands");
-    let apart = commands_of_workspaces(JOINED_COMMANDS - 1).await;
-    assert!(apart >= 20, "{apart} commands");
 }

@@ -8,13 +8,13 @@ use std::time::Instant;
 use acquaint_access::Caller;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::Message;
-use acquaint_backup::{Archive, BackupKey, RestoreOptions, Survivor, Target, restore};
+use acquaint_backup::{Archive, BackupKey, RestoreOptions, RestorePlan, Survivor, Target};
 use acquaint_config::Config;
 use acquaint_error::Error;
 use acquaint_ingest::{Ack, IngestOptions};
 use acquaint_node::{AdmittedNode, Node};
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{COMMANDS, RegistryCommand};
+use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{Hosts, LayoutRow};
 use acquaint_storage::{GroupId, KeyRange, Order};
 use futures::future::try_join_all;
@@ -120,7 +120,8 @@ async fn a_node_gets_groups_by_a_restart_and_a_restore() {
     let archive = Archive::current(Archive::find(&target, "").await.unwrap()).await.unwrap();
     let (data_dir, identity_groups) = (restored.clone(), Some(4));
     let options = RestoreOptions { data_dir, identity_groups, ..RestoreOptions::default() };
-    restore(archive, options, |_, _| {}).await.unwrap();
+    let plan = RestorePlan::read(archive, &options, |_, _| {}).await.unwrap();
+    tokio::task::spawn_blocking(move || plan.restore(&options, |_, _| {})).await.unwrap().unwrap();
     let expected = expected().await;
     let check = async |path: &Path, assigned: &str| {
         let node = Node::open(spread(config(path, 2), 1, 5)).await.unwrap();
@@ -144,7 +145,7 @@ async fn the_nodes_of_a_cluster_learn_the_groups_and_cannot_add_any() {
     })
     .await;
     send_to_all(&cluster.nodes[1], 0).await;
-    cluster.restart(2, COMMANDS).await;
+    cluster.restart_configured(2, |_| ()).await;
     send_to_all(&cluster.nodes[2], 1).await;
     let expected = expected().await;
     for node in &cluster.nodes {

@@ -4,8 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use acquaint_api::profiles::{FactRequest, FactStatement, InteractionBody, ProfileBody};
+use acquaint_customer_view::TimelineOptions;
 use acquaint_node::Node;
-use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_query::LookupOptions;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};

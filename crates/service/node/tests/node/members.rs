@@ -45,23 +45,25 @@ fn a_node_that_never_started_holds_no_commands_back() {
         RegistryOutcome::Refused { reason } => reason,
         other => panic!("{other:?}"),
     };
-    assert_eq!(apply(announce(1, 2)), RegistryOutcome::Done);
+    assert_eq!(apply(announce(1, COMMANDS + 1)), RegistryOutcome::Done);
     let admit = |port| RegistryCommand::Admit {
         peer_address: format!("127.0.0.1:{port}"),
         http_address: String::new(),
+        key: [0; 32],
+        expires_ms: 0,
     };
     let RegistryOutcome::Admitted { node: running } = apply(admit(2)) else { unreachable!() };
     let RegistryOutcome::Admitted { node: absent } = apply(admit(3)) else { unreachable!() };
-    assert_eq!(apply(announce(running, 1)), RegistryOutcome::Done);
-    let reason = refusal(apply(RegistryCommand::AllowCommands(2)));
+    assert_eq!(apply(announce(running, COMMANDS)), RegistryOutcome::Done);
+    let reason = refusal(apply(RegistryCommand::AllowCommands(COMMANDS + 1)));
     assert!(reason.contains(&format!("node {running} only supports")), "{reason}");
 
-    assert_eq!(apply(announce(running, 2)), RegistryOutcome::Done);
-    assert_eq!(apply(RegistryCommand::AllowCommands(2)), RegistryOutcome::Done);
+    assert_eq!(apply(announce(running, COMMANDS + 1)), RegistryOutcome::Done);
+    assert_eq!(apply(RegistryCommand::AllowCommands(COMMANDS + 1)), RegistryOutcome::Done);
     // It starts at last, with an old program.
-    let reason = refusal(apply(announce(absent, 1)));
+    let reason = refusal(apply(announce(absent, COMMANDS)));
     assert!(reason.contains("start a newer program"), "{reason}");
-    assert_eq!(apply(announce(absent, 2)), RegistryOutcome::Done);
+    assert_eq!(apply(announce(absent, COMMANDS + 1)), RegistryOutcome::Done);
 }
 
 #[test]

@@ -1,5 +1,4 @@
-//! The opt-outs of mail tools are refusals: when they arrive, and after a change of their purposes
-//! or an upgrade.
+//! The opt-outs of mail tools are refusals: when they arrive, and after a change of their purposes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -7,19 +6,13 @@ use std::sync::Arc;
 use acquaint_api::tracking::Note;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
-use acquaint_replica::proposals;
-use acquaint_storage::command::COMMANDS;
-use acquaint_storage::row::ReadingRow;
-use acquaint_storage::{GroupId, Key, Read};
+use acquaint_storage::GroupId;
 use serde_json::{Value, json};
 
-use super::cluster::Cluster;
-use super::support::{assert_same, caller, config, ingest, lookup, open, state, until};
+use super::support::{assert_same, config, ingest, lookup, open, state, until};
 
 const BOTH: [&str; 2] = ["email_marketing", "weekly"];
 const NEITHER: [&str; 0] = [];
-/// The command version of the last release that reads no opt-outs.
-const EARLIER_COMMANDS: u16 = 5;
 
 fn event(user: &str, second: i64, event: &str, properties: Value) -> Value {
     json!({"type": "track", "userId": user, "messageId": format!("m{second:05}"), "event": event,
@@ -111,6 +104,24 @@ async fn the_purposes_of_lists_apply_to_the_past_and_can_be_taken_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn messages_that_arrive_before_the_first_rules_are_read_again() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    send_cases(&node).await;
+    assert_eq!(granted(&node, "u1").await, ["weekly"]);
+    node.shutdown().await;
+    drop(node);
+
+    // Only the purposes differ from the default rules, so the sweep selects its anchors.
+    let mut config = config(directory.path(), 1);
+    config.workspaces[0].opt_outs.lists = [("17".into(), "weekly".into())].into();
+    let node = Node::open(config).await.unwrap();
+    swept(&node).await;
+    assert_eq!(granted(&node, "u1").await, ["email_marketing"]);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_opt_out_ranks_like_any_refusal() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 1).await;
@@ -137,27 +148,4 @@ async fn an_opt_out_ranks_like_any_refusal() {
         assert_eq!(granted(&node, user).await, ["weekly"], "{user}");
     }
     node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn stored_opt_outs_refuse_when_every_node_reads_them() {
-    let mut cluster = Cluster::start_with(1, [EARLIER_COMMANDS, COMMANDS, COMMANDS]).await;
-    send_cases(&cluster.nodes[1]).await;
-    assert_eq!(granted(&cluster.nodes[1], "u0").await, BOTH);
-
-    cluster.restart(0, COMMANDS).await;
-    let node = &cluster.nodes[1];
-    until("the upgrade", || proposals::allowed(node.local.store()).unwrap() == COMMANDS).await;
-    let workspace = caller(node).workspace;
-    let rules = Key::Aliases { group: GroupId::Anchors(0), workspace };
-    until("the rule", || {
-        let row = node.local.store().view().get::<ReadingRow>(&rules).unwrap();
-        row.is_some_and(|row| row.opt_outs.is_some())
-    })
-    .await;
-    swept(node).await;
-    assert_cases(node, false).await;
-    let compared = node.compare_states().await.unwrap();
-    assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
-    cluster.shutdown().await;
 }

@@ -44,7 +44,7 @@ async fn a_cursor_of_other_data_is_refused() {
     ingest(&node, &[track("m1", "u1", "Seen")]).await;
     let caller = caller(&node);
     let page = async |cursor| {
-        node.query.changes(&caller, &ChangesQuery { cursor, ..ChangesQuery::default() }).await
+        node.changes.list(&caller, &ChangesQuery { cursor, ..ChangesQuery::default() }).await
     };
     let cursor = page(None).await.unwrap().cursor;
     assert_eq!(page(Some(cursor.clone())).await.unwrap().cursor, cursor);

@@ -89,6 +89,8 @@ async fn each_node_allows_an_equal_part_of_a_rate() {
     let admit = RegistryCommand::Admit {
         peer_address: "127.0.0.1:9".to_owned(),
         http_address: String::new(),
+        key: [0; 32],
+        expires_ms: 0,
     };
     let admitted = node.local.register(admit).await.unwrap();
     let acquaint_storage::command::RegistryOutcome::Admitted { node: other } = admitted else {

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ExplanationVerdict, FactRequest, FactStatement, LookupBody, Section};
-use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_customer_view::TimelineOptions;
+use acquaint_query::LookupOptions;
 use acquaint_reports::ExportTimes;
 use serde_json::{Value, json};
 
@@ -102,8 +103,7 @@ async fn what_names_nobody_says_why() {
         .unwrap();
     let text = std::str::from_utf8(&json).unwrap();
     let body: LookupBody = serde_json::from_str(text).unwrap();
-    // The released type has no `link`.
-    assert_eq!(serde_json::to_string(&body).unwrap(), text.replace(r#","link":"server""#, ""));
+    assert_eq!(serde_json::to_string(&body).unwrap(), text);
     let answers = body.answers;
     assert!(answers[0].profile.is_some() && answers[0].error.is_none());
     assert_eq!(answers[1].error.as_ref().unwrap().code, ErrorCode::InvalidKey);

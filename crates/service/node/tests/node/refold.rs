@@ -1,4 +1,4 @@
-//! Rollups are computed again in pages, beside ingest, through a restart and after an upgrade.
+//! Rollups are computed again in pages, beside ingest and through a restart.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -9,16 +9,12 @@ use acquaint_identity::FactId;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
-use acquaint_replica::members::FIRST_COMMANDS;
-use acquaint_storage::command::{
-    AnchorsCommand, COMMANDS, ChangeHold, HoldChange, RevokeStatements,
-};
-use acquaint_storage::row::RefoldsRow;
+use acquaint_storage::command::{AnchorsCommand, ChangeHold, HoldChange, RevokeStatements};
+use acquaint_storage::row::{RefoldsRow, RevokedScope};
 use acquaint_storage::{GroupId, Key, Read};
 use serde_json::{Value, json};
 
-use super::cluster::Cluster;
-use super::follower::state;
+use super::feed_reader::state;
 use super::support::{assert_same, caller, ingest, lookup, open, state_as, try_ingest, until};
 
 const GROUP: GroupId = GroupId::Anchors(0);
@@ -51,8 +47,9 @@ async fn a_refold_gives_the_rollups_of_never_having_had_the_source() {
     // The test proposes the pages itself, so that messages arrive between them.
     node.stop_workers().await;
     let (workspace, fact) = (caller(&node).workspace, FactId([1; 16]));
+    let scope = RevokedScope::Statements("bot".to_owned());
     let change =
-        |revoked| Some(RevokeStatements { workspace, source: "bot".into(), fact, revoked });
+        |revoked| Some(RevokeStatements { workspace, scope: scope.clone(), fact, revoked });
     let (mut sent, within) = (500, Duration::from_secs(30));
     while sent < 560 {
         node.local.replica().refold(GROUP, change(true), within).await.unwrap();
@@ -82,8 +79,9 @@ async fn a_refold_gives_the_rollups_of_never_having_had_the_source() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn stored_consents_are_ranked_again_when_every_node_knows_the_rule() {
-    let mut cluster = Cluster::start_with(1, [FIRST_COMMANDS, COMMANDS, COMMANDS]).await;
+async fn the_first_consents_of_a_group_are_ranked_by_their_certainty() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
     let decision = |user: &str, id: &str, granted: bool, time: Option<&str>| -> Value {
         json!({"type": "track", "event": "Consent Updated", "userId": user, "messageId": id,
             "timestamp": time, "properties": {"purpose": "ads", "granted": granted}})
@@ -96,26 +94,18 @@ async fn stored_consents_are_ranked_again_when_every_node_knows_the_rule() {
         decision("list", "line-1", true, None),
         decision("plain", "a", true, time),
     ];
-    ingest(&cluster.nodes[1], &messages).await;
-    let check = async |cluster: &Cluster, expected: [bool; 3]| {
+    ingest(&node, &messages).await;
+    let check = async |expected: [bool; 3]| {
         for (user, expected) in ["tie", "list", "plain"].into_iter().zip(expected) {
-            let profile = lookup(&cluster.nodes[1], &format!("user_id:{user}")).await.unwrap();
+            let profile = lookup(&node, &format!("user_id:{user}")).await.unwrap();
             assert_eq!(profile.consents.unwrap().iter().any(|one| one.granted), expected, "{user}");
         }
-        let compared = cluster.nodes[1].compare_states().await.unwrap();
-        assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
     };
-    check(&cluster, [true; 3]).await;
-
-    cluster.restart(0, COMMANDS).await;
-    let node = &cluster.nodes[1];
-    let has_begun = || node.local.store().view().contains(&Key::Refolds { group: GROUP }).unwrap();
-    until("the refold", || has_begun() && !node.local.replica().has_refolds(GROUP).unwrap()).await;
-    check(&cluster, [false, false, true]).await;
-    state(node, FactStatement::RevokeStatements { source: caller(node).source, effect: None })
+    check([false, false, true]).await;
+    state(&node, FactStatement::RevokeStatements { source: caller(&node).source, effect: None })
         .await;
-    check(&cluster, [false; 3]).await;
-    cluster.shutdown().await;
+    check([false; 3]).await;
+    node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 
 use acquaint_api::ErrorCode;
+use acquaint_customer_view::TimelineOptions;
 use acquaint_error::Error;
 use acquaint_node::Node;
 use acquaint_profile::IdentifierId;
-use acquaint_query::{LookupOptions, TimelineOptions};
-use acquaint_storage::{GroupId, InstallStep, Key, Order, Read, Slot, SnapshotFiles};
+use acquaint_query::LookupOptions;
+use acquaint_storage::{GroupId, InstallStep, Key, Order, Read, Slot};
 use parking_lot::Mutex;
 use serde_json::json;
 
@@ -23,10 +24,10 @@ struct HeldInstall {
 }
 
 impl HeldInstall {
-    async fn begin(node: &Node, group: GroupId) -> Self {
-        let directory = tempfile::tempdir().unwrap();
-        let files = directory.path().join("files");
-        node.local.group(group).unwrap().export(&files).await.unwrap();
+    fn begin(node: &Node, group: GroupId) -> Self {
+        let store = node.local.store().clone();
+        let slot_map = store.node().unwrap().unwrap().slot_map;
+        let files = store.receive_from(&store, group, &slot_map).unwrap();
         let (reached, steps) = channel();
         let (proceed, held) = sync_channel(0);
         let held = Mutex::new(held);
@@ -34,11 +35,7 @@ impl HeldInstall {
             reached.send(step).unwrap();
             held.lock().recv().unwrap();
         });
-        let store = node.local.store().clone();
-        let done = std::thread::spawn(move || {
-            store.install(&SnapshotFiles::open(&files).unwrap()).unwrap();
-            drop(directory);
-        });
+        let done = std::thread::spawn(move || store.install(&files).unwrap());
         Self { steps, proceed, done }
     }
 
@@ -132,7 +129,7 @@ async fn a_customer_is_unavailable_while_a_snapshot_replaces_the_group() {
     assert_shown(reads(&node, &first).await, "at first");
     for group in [GroupId::Anchors(0), IDENTITY] {
         for step in [InstallStep::Deleted, InstallStep::Ingested] {
-            let install = HeldInstall::begin(&node, group).await;
+            let install = HeldInstall::begin(&node, group);
             install.hold_at(step);
             let when = format!("when {group} is {step:?}");
             assert_unavailable(reads(&node, &first).await, &when);

@@ -10,10 +10,10 @@ use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_audit::AuditWriter;
 use acquaint_consensus::TokioRuntime;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_lifecycle::Eraser;
 use acquaint_node::Node;
-use acquaint_query::ReadContext;
 use acquaint_replica::{ReadGuarantee, RunningWorker};
 use serde_json::{Value, json};
 

@@ -25,7 +25,7 @@ fn with_token(directory: &Path, listen: &str, token: &str) -> Config {
 
 async fn warnings(node: &std::sync::Arc<Node>, token: &str) -> Vec<String> {
     let service = NodeService::new(node.clone(), node.authenticate_token(token).unwrap());
-    service.doctor_report().await.unwrap().warnings.into_iter().map(|one| one.code).collect()
+    service.doctor().await.unwrap().warnings.into_iter().map(|one| one.code).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]

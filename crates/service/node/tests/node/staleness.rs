@@ -5,7 +5,6 @@ use std::time::Duration;
 use acquaint_api::context::ContextQuery;
 use acquaint_api::profiles::LookupRequest;
 use acquaint_api::search::SearchRequest;
-use acquaint_api::story::Period;
 use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service};
 use acquaint_config::Config;
 use acquaint_node::scopes::{Ingest, ReadOne};
@@ -58,8 +57,8 @@ async fn a_node_that_is_cut_off_answers_only_callers_who_accept_old_data() {
     service.profile(KEY, &lenient).await.unwrap();
     let reader = Authorized::<ReadOne>::new(node, caller(node)).unwrap();
     let lenient = ReadGuarantee { max_staleness_ms, ..ReadGuarantee::default() };
-    let (query, period) = (ContextQuery::default(), Period::default());
-    reader.context(KEY, &query, &period, &lenient).await.unwrap().outcome.unwrap();
+    let query = ContextQuery::default();
+    reader.context(KEY, &query, &lenient).await.unwrap().outcome.unwrap();
     node.shutdown().await;
 }
 

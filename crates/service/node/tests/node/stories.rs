@@ -1,25 +1,23 @@
-//! The index of notable interactions: its cost, its build for stored data, and merges.
+//! The index of notable interactions: its cost, aliases, and merges.
 
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactStatement, ProfileBody};
 use acquaint_config::Config;
+use acquaint_customer_view::{Depth, ReadContext};
 use acquaint_experience_rows::HasExperience;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
-use acquaint_query::{Depth, LookupOptions, ReadContext};
-use acquaint_replica::members::FIRST_COMMANDS;
-use acquaint_storage::command::COMMANDS;
-use acquaint_storage::{GroupId, Key, ReadBudget};
+use acquaint_query::{LookupOptions, stored_past};
+use acquaint_storage::{GroupId, ReadBudget};
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
-use super::cluster::Cluster;
-use super::follower;
+use super::feed_reader;
 use super::support::{
-    assert_same, caller, config, counter, ingest, key, lookup_with, open, state, state_as, until,
+    assert_same, caller, config, counter, ingest, key, lookup_with, open, state, until,
 };
 
 fn event(user: &str, second: i64, event: &str, properties: Value) -> Value {
@@ -91,9 +89,10 @@ async fn story_and_measures_read_each_interaction_once() {
         let (alone, shared) = (context.fold(&view).unwrap(), context.fold(&view).unwrap());
         let past = |depth| {
             let (definitions, mut ids) = (&workspace.experience().definitions, Vec::new());
-            context
-                .past(&view, &shared, definitions, depth, |one| ids.push(one.message_id.clone()))
-                .unwrap();
+            stored_past(&context, &view, &shared, definitions, depth, |one| {
+                ids.push(one.message_id.clone())
+            })
+            .unwrap();
             ids
         };
         let recent = past(Depth::Recent);
@@ -133,28 +132,6 @@ async fn a_lookup_of_rows_in_files_is_computed_once() {
         }
     }
     panic!("the rows were always in memory");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn stored_interactions_are_indexed_when_every_node_knows_how() {
-    let mut cluster = Cluster::start_with(1, [FIRST_COMMANDS, COMMANDS, COMMANDS]).await;
-    ingest(&cluster.nodes[1], &history("ada")).await;
-    let new_rows = |node: &Node| {
-        let is_new = |key: &Key, row: &[u8]| {
-            matches!((key, row[0]), (Key::Notable { .. }, _) | (Key::Rollup { .. }, 4..))
-        };
-        state_as(node, |key, row| is_new(key, row).then(String::new)).len()
-    };
-    let before = told(&cluster.nodes[1], "user_id:ada").await;
-    assert_eq!((new_rows(&cluster.nodes[1]), before.orders.unwrap()["EUR"].orders), (0, 1));
-
-    cluster.restart(0, COMMANDS).await;
-    until("the index", || cluster.nodes.iter().all(|node| new_rows(node) == 5)).await;
-    let after = told(&cluster.nodes[1], "user_id:ada").await;
-    assert_eq!((after.story, after.orders.unwrap()["EUR"].orders), (before.story, 0));
-    let compared = cluster.nodes[1].compare_states().await.unwrap();
-    assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
-    cluster.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -212,7 +189,7 @@ async fn a_merge_gives_the_story_of_one_customer_and_its_undoing_both_again() {
         let [whole, a, b] = ["w", "a", "b"].map(|name| format!("user_id:{name}{seed}"));
         let apart = [told(&node, &a).await, told(&node, &b).await];
         let fact =
-            follower::state(&node, FactStatement::MustLink { a: a.clone(), b: b.clone() }).await;
+            feed_reader::state(&node, FactStatement::MustLink { a: a.clone(), b: b.clone() }).await;
         assert_eq!(told(&node, &a).await, told(&node, &whole).await, "seed {seed}");
         node.undo_fact(&caller(&node), &fact).await.unwrap();
         assert_eq!([told(&node, &a).await, told(&node, &b).await], apart, "seed {seed}");

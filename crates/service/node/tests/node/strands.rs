@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, RangeInclusive};
 
+use acquaint_customer_view::Fold;
 use acquaint_node::Node;
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, StrandId};
-use acquaint_query::Fold;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Order, codec};
 use serde_json::{Value, json};

@@ -14,12 +14,11 @@ use acquaint_api::profiles::ProfileBody;
 use acquaint_api::tracking::{Message, Report};
 use acquaint_config::Config;
 use acquaint_error::Error;
-use acquaint_identity::{MatchingFunction, RowKey};
+use acquaint_identity::RowKey;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
-use acquaint_replica::{matching, rollups};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{GroupId, Key, Order, codec};
 use futures::future::BoxFuture;
@@ -30,9 +29,6 @@ pub(super) const IDENTITY: GroupId = GroupId::Identity(0);
 
 /// A configuration that gives the same ids in every directory.
 pub(super) fn config(directory: &Path, anchors_groups: u16) -> Config {
-    rollups::LATER.get_or_init(|| (super::rollups::LATER, super::rollups::later));
-    matching::LATER
-        .get_or_init(|| |settings| MatchingFunction::new(super::matching::LaterKeys(settings)));
     let text = format!(
         "data_dir = {:?}\nanchors_groups = {anchors_groups}\ncache_bytes = 8388608\ndisk_free_bytes_min = 67108864\n\
          [[workspace]]\nname = \"test\"\nsecret = \"{}\"\n",
@@ -79,9 +75,9 @@ pub(super) fn lookup_with<'a>(
     Box::pin(async move {
         let json = node.query.lookup(&caller(node), &self::key(key), options).await?;
         let text = std::str::from_utf8(&json).unwrap();
-        let body: acquaint_api::profiles::ClaimedProfileBody = serde_json::from_str(text).unwrap();
+        let body: ProfileBody = serde_json::from_str(text).unwrap();
         assert_eq!(serde_json::to_string(&body).unwrap(), text);
-        Ok(body.profile)
+        Ok(body)
     })
 }
 
@@ -166,11 +162,8 @@ pub(super) fn overflow_rows(node: &Node) -> usize {
 /// A row as text, without values that depend on time and order.
 pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
     match key {
-        Key::Change { .. }
-        | Key::Outbox { .. }
+        Key::Outbox { .. }
         | Key::Watermark { .. }
-        | Key::ProfileChange { .. }
-        | Key::ProfileChanges { .. }
         | Key::Setting { .. }
         | Key::Source { .. }
         | Key::Slots { .. }

@@ -1,4 +1,4 @@
-//! Rules for traits apply to stored messages: after a change of them, and after an upgrade.
+//! Rules for traits apply to stored messages, also after a change of them.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -6,12 +6,10 @@ use std::sync::Arc;
 use acquaint_config::Config;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
-use acquaint_storage::command::{COMMANDS, TRAIT_RULE_COMMANDS};
 use acquaint_storage::row::ReadingRow;
 use acquaint_storage::{GroupId, Key, Read};
 use serde_json::{Value, json};
 
-use super::cluster::Cluster;
 use super::support::{assert_same, caller, config, ingest, lookup, overflow_rows, state, until};
 
 const GROUP: GroupId = GroupId::Anchors(0);
@@ -45,7 +43,7 @@ async fn swept(node: &Node, has_rules: bool) {
     let key = Key::Aliases { group: GROUP, workspace: caller(node).workspace };
     until("the sweep", || {
         let row = node.local.store().view().get::<ReadingRow>(&key).unwrap();
-        row.is_some_and(|row| row.trait_rules.is_empty() != has_rules)
+        row.unwrap_or_default().trait_rules.is_empty() != has_rules
             && !node.local.replica().has_refolds(GROUP).unwrap()
     })
     .await;
@@ -75,24 +73,4 @@ async fn rules_apply_to_the_past_and_can_be_taken_back() {
     let (plain, ruled) = (rows(changed.path(), false).await, rows(fresh.path(), true).await);
     assert_same(&rows(changed.path(), true).await, &ruled, "with rules");
     assert_same(&rows(changed.path(), false).await, &plain, "without them again");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn rules_wait_until_every_node_knows_them() {
-    let mut commands = [TRAIT_RULE_COMMANDS - 1, COMMANDS, COMMANDS].into_iter();
-    let mut cluster = Cluster::start_configured(1, |config| {
-        config.cluster.commands = commands.next();
-        add_rules(config);
-    })
-    .await;
-    send(&cluster.nodes[1]).await;
-    assert_eq!(values(&cluster.nodes[1]).await, json!([100, ""]));
-
-    cluster.restart(0, COMMANDS).await;
-    let node = &cluster.nodes[1];
-    swept(node, true).await;
-    assert_eq!(values(node).await, json!([1, "Bonn"]));
-    let compared = node.compare_states().await.unwrap();
-    assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
-    cluster.shutdown().await;
 }

@@ -1,19 +1,18 @@
 //! A cluster in which one node runs an older program: replicas stay equal, and the version gate
 //! names the node that holds it back.
 //!
-//! The older program knows only the first commands. The newer one also knows a later rollup
-//! function and later matching keys, which exist only in these tests.
+//! The nodes of the newer program only announce the next command version.
 
 use std::time::{Duration, Instant};
 
-use acquaint_replica::members::FIRST_COMMANDS;
 use acquaint_replica::proposals;
+use acquaint_storage::command::COMMANDS;
 use serde_json::{Value, json};
 
 use super::cluster::Cluster;
-use super::matching::upgrade;
-use super::support::{ingest, lookup, track};
-use crate::rollups::LATER;
+use super::support::{ingest, track};
+
+const LATER: u16 = COMMANDS + 1;
 
 /// The longest time for a change of a version.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -46,19 +45,11 @@ async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
     }
 }
 
-/// The names of the events of a customer on each node.
-async fn events(cluster: &Cluster, user: &str) -> Vec<Vec<String>> {
-    let mut events = Vec::new();
-    for node in &cluster.nodes {
-        let profile = lookup(node, &format!("user_id:{user}")).await.unwrap();
-        events.push(profile.events.unwrap().into_keys().collect());
-    }
-    events
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn two_versions_in_one_cluster_have_equal_states() {
-    let mut cluster = Cluster::start_with(2, [FIRST_COMMANDS, LATER, LATER]).await;
+    let mut versions = [COMMANDS, LATER, LATER].into_iter();
+    let mut cluster =
+        Cluster::start_configured(2, |config| config.cluster.commands = versions.next()).await;
     let older = cluster.nodes[0].local.id();
     ingest_everywhere(&cluster, "before").await;
     let newer = &cluster.nodes[1];
@@ -67,10 +58,9 @@ async fn two_versions_in_one_cluster_have_equal_states() {
         problems.iter().any(|text| text.ends_with(&format!("upgrade or remove node {older}")))
     })
     .await;
-    assert_eq!(proposals::allowed(newer.local.store()).unwrap(), FIRST_COMMANDS);
-    assert_eq!(events(&cluster, "u1").await, vec![["Seen"]; 3]);
+    assert_eq!(proposals::allowed(newer.local.store()).unwrap(), COMMANDS);
 
-    cluster.restart(0, LATER).await;
+    cluster.restart_configured(0, |config| config.cluster.commands = Some(LATER)).await;
     until("the later version is allowed on every node", async || {
         let allowed =
             |node: &std::sync::Arc<acquaint_node::Node>| proposals::allowed(node.local.store());
@@ -78,9 +68,5 @@ async fn two_versions_in_one_cluster_have_equal_states() {
     })
     .await;
     ingest_everywhere(&cluster, "after").await;
-    assert_eq!(events(&cluster, "u1").await, vec![["SEEN", "Seen"]; 3]);
-
-    upgrade(&cluster.nodes[1], &[track("during", "u1", "Seen")]).await;
-    ingest_everywhere(&cluster, "with-later-keys").await;
     cluster.shutdown().await;
 }

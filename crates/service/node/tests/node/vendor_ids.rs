@@ -1,17 +1,13 @@
-//! Vendor ids: who may state them, and how a workspace gets them in an upgrade.
-
-use std::sync::Arc;
+//! Vendor ids: who may state them.
 
 use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::{Message, VerdictKind};
 use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
-use acquaint_storage::command::{COMMANDS, CONNECTOR_COMMANDS};
 use serde_json::{Value, json};
 
-use super::cluster::Cluster;
-use super::support::{caller, export, ingest, lookup, open, try_ingest, until};
+use super::support::{caller, export, ingest, lookup, open, try_ingest};
 
 fn event(vendor_id: &str, user: Option<&str>, email: Option<&str>) -> Value {
     json!({"type": "track", "event": "Called", "messageId": vendor_id, "userId": user,
@@ -28,10 +24,6 @@ async fn connect(node: &Node, message: Value) -> Result<VerdictKind, Error> {
 async fn import(node: &Node, message: Value) -> VerdictKind {
     let options = IngestOptions { import_run: Some(ImportRun::random()), ..Default::default() };
     try_ingest(node, &[message], &options).await.unwrap().verdicts[0].verdict
-}
-
-async fn id_of(node: &Arc<Node>, key: &str) -> Option<String> {
-    lookup(node, key).await.ok().map(|profile| profile.id)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -61,24 +53,4 @@ async fn only_connectors_and_imports_state_them_and_an_export_keeps_them() {
         assert_eq!(values, ["ada", "ada@x.example", "shopify:1", "stripe:A"]);
         node.shutdown().await;
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn they_wait_for_every_node_and_change_no_profile_id() {
-    let mut cluster = Cluster::start_with(1, [CONNECTOR_COMMANDS - 1, COMMANDS, COMMANDS]).await;
-    let node = Arc::clone(&cluster.nodes[1]);
-    let (row, call) = (event("shopify:1", Some("ada"), None), event("desk:1", Some("ada"), None));
-    assert_eq!(import(&node, row.clone()).await, VerdictKind::Accepted);
-    assert!(matches!(connect(&node, call.clone()).await, Err(Error::Unavailable { .. })));
-    let ada = id_of(&node, "user_id:ada").await;
-
-    cluster.restart(0, COMMANDS).await;
-    let workspace = || node.local.workspace(caller(&node).workspace).unwrap();
-    until("the upgrade", || workspace().namespaces.vendor_ids().is_some()).await;
-    assert_eq!(import(&node, row).await, VerdictKind::Duplicate);
-    connect(&node, call).await.unwrap();
-    assert_eq!(id_of(&node, "vendor_id:desk:1").await, ada);
-    assert_eq!(id_of(&node, "vendor_id:shopify:1").await, None);
-    drop(node);
-    cluster.shutdown().await;
 }

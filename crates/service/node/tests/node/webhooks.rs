@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::now;
 use acquaint_api::changes::DeadLettersBody;
-use acquaint_api::experience::SubscriptionRequest;
+use acquaint_api::changes::NewWebhookBody;
 use acquaint_api::limits::WEBHOOK_ATTEMPTS_MAX;
 use acquaint_node::{Node, Timestamp};
 use acquaint_storage::command::{RegistryCommand, WebhookReport};
@@ -56,8 +56,8 @@ async fn what_was_not_delivered_in_time_can_be_sent_again() {
     let (accepts, received) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
     let url = receiver(Arc::clone(&accepts), Arc::clone(&received)).await;
     let caller = caller(&node);
-    let request = SubscriptionRequest { url, segments: Vec::new() };
-    let webhook = node.webhooks.subscribe_webhook(&caller, &request).await.unwrap().webhook;
+    let request = NewWebhookBody { url, segments: Vec::new() };
+    let webhook = node.webhooks.create_webhook(&caller, &request).await.unwrap().webhook;
 
     // It has failed since yesterday.
     let since = Timestamp(now().0 - 86_400_000);

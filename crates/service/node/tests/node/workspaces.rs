@@ -8,10 +8,11 @@ use acquaint_access::Caller;
 use acquaint_api::changes::{ChangeBody, ChangesQuery};
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::{Message, Report, VerdictKind};
+use acquaint_customer_view::TimelineOptions;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_profile::WorkspaceId;
-use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_query::LookupOptions;
 use serde_json::{Value, json};
 
 use super::support::{caller, config, key, state, try_ingest};
@@ -39,10 +40,10 @@ async fn ingest(node: &Node, caller: &Caller, messages: &[Value]) -> Report {
 /// All changes of the caller's workspace.
 async fn changes_since_start(node: &Arc<Node>, caller: &Caller) -> Vec<ChangeBody> {
     let mut query = ChangesQuery { limit: Some(1_000), ..ChangesQuery::default() };
-    let mut cursor = node.query.changes(caller, &query).await.unwrap().cursor;
+    let mut cursor = node.changes.list(caller, &query).await.unwrap().cursor;
     cursor.groups.clear();
     query.cursor = Some(cursor);
-    node.query.changes(caller, &query).await.unwrap().changes
+    node.changes.list(caller, &query).await.unwrap().changes
 }
 
 /// Everything that a caller can read, as text.

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::Value;
-
-use crate::ReadContext;
 
 /// The different words that are looked up.
 const WORDS_MAX: usize = 256;

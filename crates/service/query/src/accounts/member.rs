@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use acquaint_access::{Disclosed, Disclosure, now};
 use acquaint_api::accounts::{AccountMatterBody, AccountMemberBody};
 use acquaint_api::story::{MatterBody, MatterKind};
+use acquaint_customer_view::{Depth, Folded, ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_experience_model::account::{Owners, Ties};
 use acquaint_experience_rows::accounts::{AccountRows, MemberRow, Table, member_of};
@@ -16,7 +17,8 @@ use acquaint_profile::{Timestamp, Value, same_purpose};
 use acquaint_story::{Matter, Story};
 
 use super::masks::identifying_words;
-use crate::{Depth, Folded, ReadContext, render};
+use crate::accounts::ties::account_ties;
+use crate::render;
 
 const MATTERS_MAX: usize = 10;
 const IDENTIFIERS_MAX: usize = 3;
@@ -85,7 +87,7 @@ fn member(
     let Some(view) = context.customer(id)? else { return Ok(None) };
     let (folded, at) = (context.fold(&view)?, now());
     let disclosed = context.disclosed_of(&view, &folded);
-    let ties = &context.ties(&view, &folded)?.all;
+    let ties = &account_ties(context, &view, &folded)?.all;
     let since = ties.accounts.get(account).and_then(|tie| tie.since);
     let Some(since) = since.filter(|_| disclosed.has_consent()) else { return Ok(None) };
 
@@ -106,7 +108,7 @@ fn member(
     let mut identifiers = render::identifiers(context, &disclosed, &context.without_claims(&view)?);
     identifiers.truncate(IDENTIFIERS_MAX);
     Ok(Some(AccountMemberBody {
-        id: render::profile_id(context.noted(id)),
+        id: profile_id(context.noted(id)),
         name: render::stated_name(context.workspace, &folded.profile, &disclosed),
         identifiers,
         since: since.to_string(),

@@ -7,6 +7,7 @@ use acquaint_access::Disclosed;
 use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{ACCOUNTS_FIELD, AccountBody};
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
+use acquaint_customer_view::{Folded, ReadContext, unwritten};
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::AccountRows;
 use acquaint_identity::{IdentifierId, ProfileView};
@@ -16,9 +17,9 @@ use acquaint_profile::reading::Data;
 use super::member::Members;
 use super::pages::FEW_ROWS_MAX;
 use super::{record, ties};
+use crate::accounts::ties::account_ties;
+use crate::accounts::with_account;
 use crate::render::accounts::OwnAccounts;
-use crate::render::unwritten;
-use crate::{Folded, ReadContext};
 
 const ACCOUNTS_MAX: usize = 32;
 /// The other members that are read of one account, and of all accounts.
@@ -41,14 +42,14 @@ impl OwnAccounts {
             let withheld = Some(WithheldBody { field: ACCOUNTS_FIELD.into(), reason });
             return Ok(Self { withheld, ..Self::default() });
         }
-        let ties = &context.ties(view, folded)?.all;
+        let ties = &account_ties(context, view, folded)?.all;
         let mut joined =
             Vec::from_iter(ties.accounts.iter().filter(|(_, tie)| tie.since.is_some()));
         joined.sort_by_key(|(_, tie)| Reverse(tie.since));
         let (mut accounts, mut others_left) = (Vec::new(), ALL_OTHERS_MAX);
         let mut bytes = 0;
         for (id, tie) in joined.iter().take(ACCOUNTS_MAX) {
-            let account = context.with_account(id, |rows| {
+            let account = with_account(context, id, |rows| {
                 let row = ties::of_member(rows, id, view.canonical, tie)?;
                 let mut body = record::body(context, rows, id, &row, FEW_ROWS_MAX)?;
                 if let Some(rows) = rows {

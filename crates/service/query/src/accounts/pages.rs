@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
+use acquaint_customer_view::{ReadContext, page_size, unwritten};
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
 use acquaint_experience_rows::decode;
@@ -13,8 +14,6 @@ use serde::Serialize;
 
 use super::member::Members;
 use super::record;
-use crate::render::unwritten;
-use crate::{ReadContext, page_size};
 
 const PAGE_DEFAULT: usize = 50;
 const PAGE_MAX: usize = 200;

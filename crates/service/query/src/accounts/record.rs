@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use acquaint_access::Disclosed;
 use acquaint_api::accounts::{AccountBody, AccountNpsBody, AccountTraitOriginBody};
 use acquaint_api::profiles::{MoneyBody, WithheldBody, WithheldReason};
+use acquaint_customer_view::{ReadContext, identifiers};
 use acquaint_error::Error;
 use acquaint_experience_model::account::{OrderTotals, Totals};
 use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
@@ -15,8 +16,6 @@ use serde_json::Number;
 
 use super::masks::identifying_words;
 use super::member::Members;
-use crate::ReadContext;
-use crate::disclosed::identifiers;
 
 /// The kind of an account without the trait.
 const KIND_DEFAULT: &str = "company";

@@ -5,13 +5,14 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Disclosure};
 use acquaint_api::ProfileKey;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::AccountRows;
 use acquaint_profile::reading::Data;
+use acquaint_replica::DerivedRows;
 
 use super::pages;
-use crate::threads::any_read;
-use crate::{Query, ReadContext};
+use crate::Query;
 
 impl Query {
     /// An account with a page of its members.
@@ -40,16 +41,22 @@ impl Query {
         read: impl FnOnce(&ReadContext<'_>, AccountRows<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadAccounts, move |query, context| {
-            if !context.disclosure.shows_data(&[Data::Groups]) {
-                return Err(context.disclosure.forbidden("`groups`, which accounts need").into());
-            }
-            let store = query.local.derived().store().ok_or_else(|| Error::Unavailable {
-                message: "this node has not opened its accounts yet".to_owned(),
-            })?;
-            read(context, AccountRows { view: &store.view(), workspace: context.workspace })
-        })
-        .await
+        self.reads
+            .read(caller, Action::ReadAccounts, move |context| {
+                if !context.disclosure.shows_data(&[Data::Groups]) {
+                    return Err(context
+                        .disclosure
+                        .forbidden("`groups`, which accounts need")
+                        .into());
+                }
+                let store = context.derived.and_then(DerivedRows::store).ok_or_else(|| {
+                    Error::Unavailable {
+                        message: "this node has not opened its accounts yet".to_owned(),
+                    }
+                })?;
+                read(context, AccountRows { view: &store.view(), workspace: context.workspace })
+            })
+            .await
     }
 
     /// Whether an account can change the answer about one of these customers.
@@ -58,8 +65,9 @@ impl Query {
         caller: &Caller,
         keys: Vec<ProfileKey>,
     ) -> Result<bool, Error> {
-        let (workspace, is_single) = (self.local.workspace(caller.workspace)?, keys.len() == 1);
-        let read = move |_: &Query, context: &ReadContext<'_>| {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let is_single = keys.len() == 1;
+        let read = move |context: &ReadContext<'_>| {
             for key in &keys {
                 match context.apart(|| context.fold(&context.profile(key)?)) {
                     Ok(folded) if folded.has_groups() => return Ok(true),
@@ -72,11 +80,11 @@ impl Query {
         };
         let everything = Disclosure::everything();
         if is_single
-            && let Some(found) = self.read_inline(caller, &workspace, everything, &None, &read)?
+            && let Some(found) =
+                self.reads.read_inline(caller, &workspace, everything, &None, &read)?
         {
             return Ok(found);
         }
-        let bytes_max = self.local.config().read.bytes_max;
-        self.read_in_pool(caller, bytes_max, None, any_read(read)).await?.take()
+        self.reads.read_in_pool(caller, None, read).await
     }
 }

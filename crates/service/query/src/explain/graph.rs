@@ -2,19 +2,18 @@
 
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{GraphBody, GraphNodeBody, OmittedBody, Share};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{Scope, SubgraphVertex};
 
 use super::link_body::{self, in_links, refusals_withheld};
-use crate::context::ReadContext;
-use crate::render;
 
 /// The graph of the customer with this key.
 pub(crate) fn graph(context: &ReadContext<'_>, key: &ProfileKey) -> Result<GraphBody, Error> {
     let view = context.profile(key)?;
     let disclosed = context.disclosed(&view)?;
     let mut body = GraphBody {
-        id: render::profile_id(view.canonical),
+        id: profile_id(view.canonical),
         withheld: disclosed.withheld(in_links, false),
         pending: view.pending,
         own_messages_only: context.is_own_only(&view),

@@ -2,6 +2,7 @@
 //! contradicting values.
 
 use acquaint_api::profiles::{LinkBody, RefusalBody, Section, WithheldBody, WithheldReason};
+use acquaint_customer_view::{ReadContext, sample_message_ids};
 use acquaint_error::Error;
 use acquaint_identity::{
     Contradiction, Day, DayRange, FactId, KeyId, LinkRule, PersonName, Reader, Reason, Refused,
@@ -9,8 +10,6 @@ use acquaint_identity::{
 };
 use acquaint_profile::Timestamp;
 
-use super::samples;
-use crate::context::ReadContext;
 use crate::render;
 
 /// Sample messages of one link.
@@ -157,7 +156,7 @@ impl Seen {
             first_day: seen.first.map(date),
             last_day: seen.last.map(date),
             sources: seen.sources.iter().map(|source| source.0.clone()).collect(),
-            sample_message_ids: samples::of(
+            sample_message_ids: sample_message_ids(
                 context,
                 &seen.strands,
                 &seen.sources,

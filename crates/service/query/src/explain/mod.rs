@@ -2,16 +2,15 @@
 
 pub(crate) mod graph;
 pub mod link_body;
-pub(crate) mod samples;
 
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{ExplanationBody, ExplanationVerdict};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Explanation, KeyId, Lookup, Step, Stopped};
 
 use self::link_body::{in_links, refusals_withheld};
-use crate::context::ReadContext;
 
 /// Explains the relation of two keys.
 pub(crate) fn explain(

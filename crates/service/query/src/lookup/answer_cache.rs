@@ -19,7 +19,8 @@ use std::sync::Arc;
 
 use acquaint_access::{Disclosure, Workspace, now};
 use acquaint_api::ProfileKey;
-use acquaint_api::profiles::ClaimedProfileBody;
+use acquaint_api::profiles::ProfileBody;
+use acquaint_customer_view::{Dependencies, Linked};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_replica::Stamp;
@@ -30,8 +31,6 @@ use quick_cache::sync::Cache;
 
 use super::packed_json::PackedJson;
 use super::{Form, Rendered};
-use crate::accounts::dependencies::Dependencies;
-use crate::addressee::linked::Linked;
 use crate::options::LookupOptions;
 
 /// The size of an entry without its content: key, footprint, and a share of the cache's tables.
@@ -110,7 +109,7 @@ impl Content {
         Self::Plain(Box::new(Plain { rendered, bytes: json.len(), resolved }))
     }
 
-    pub(super) fn typed(body: &Arc<ClaimedProfileBody>, bytes: usize, resolved: Resolved) -> Self {
+    pub(super) fn typed(body: &Arc<ProfileBody>, bytes: usize, resolved: Resolved) -> Self {
         let rendered = Rendered::Typed(Arc::clone(body));
         Self::Plain(Box::new(Plain { rendered, bytes, resolved }))
     }

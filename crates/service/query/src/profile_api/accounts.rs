@@ -7,12 +7,15 @@ use acquaint_access::Caller;
 use acquaint_api::accounts::{AccountBody, AccountMemberBody, AccountQuery};
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use serde_json::{Value, json};
 
 use super::traits::{TRAITS_DEFAULT, TRAITS_MAX, camel_case};
 use super::{Answer, Cursor, PAGE_MAX, Parameters, invalid, names};
-use crate::{Query, ReadContext};
+use crate::Query;
+use crate::accounts::can_be_account;
+use crate::accounts::ties::account_ties;
 
 const LINKS_DEFAULT: usize = 20;
 
@@ -96,11 +99,11 @@ pub(super) fn links(
     let disclosed = context.disclosed_of(&view, &folded);
     let (mut ids, mut truncated) = (Vec::new(), Vec::new());
     if disclosed.shows_all(Section::Groups) {
-        let ties = &context.ties(&view, &folded)?.all;
+        let ties = &account_ties(context, &view, &folded)?.all;
         let joined = ties.accounts.iter().filter(|(_, tie)| tie.since.is_some());
         ids.extend(joined.map(|(id, _)| id.as_str()));
         for (id, _) in folded.profile.groups().filter(|(id, _)| !ties.accounts.contains_key(*id)) {
-            ids.extend((!context.can_be_account(id)?).then_some(id));
+            ids.extend((!can_be_account(context, id)?).then_some(id));
         }
         truncated.extend(ties.truncated.then(|| "groups".to_owned()));
     }

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
+use acquaint_customer_view::{
+    EventNames, ReadContext, TimelineOptions, check_page, event_name, profile_id, timeline,
+};
 use acquaint_error::Error;
 use acquaint_profile::{Interaction, Kind, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -12,9 +15,7 @@ use serde_json::{Value, json};
 
 use super::external_ids::{external_id, message_id};
 use super::{Answer, Cursor, PAGE_MAX, Parameters, invalid, names, raw};
-use crate::options::check_page;
-use crate::render::event_names::{self, EventNames};
-use crate::{ReadContext, TimelineOptions, parsed, render, timeline};
+use crate::{parsed, render};
 
 const PAGE_DEFAULT: usize = 10;
 
@@ -49,7 +50,7 @@ pub(super) fn page(
     let options = options(asked)?;
     let view = context.profile(key)?;
     let (parts, disclosed) = (context.extent(&view)?, context.disclosed(&view)?);
-    let (id, mut events) = (render::profile_id(view.canonical), Vec::new());
+    let (id, mut events) = (profile_id(view.canonical), Vec::new());
     let next = timeline::visit(context, &disclosed, &parts, &options, |interaction| {
         let json = raw(&event(&disclosed, interaction, &id)?)?;
         let bytes = json.get().len();
@@ -105,7 +106,7 @@ fn event(disclosed: &Disclosed<'_>, interaction: &Interaction, id: &str) -> Resu
     Ok(Event {
         external_ids: ids.collect(),
         kind: "track".to_owned(),
-        event: event_names::of(disclosed, interaction).map(String::from),
+        event: event_name(disclosed, interaction).map(String::from),
         related: json!({"users": id}),
         ..event
     })
@@ -137,6 +138,6 @@ pub(super) fn metadata(
     });
     let mut answer = Answer::new("metadata", &metadata, None, disclosed.withheld(|_| false, true))?
         .about(context, &view);
-    answer.content.insert("segment_id", raw(&render::profile_id(view.canonical))?);
+    answer.content.insert("segment_id", raw(&profile_id(view.canonical))?);
     Ok(answer)
 }

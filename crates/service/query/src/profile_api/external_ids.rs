@@ -5,12 +5,15 @@ use std::collections::BTreeSet;
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{IdentifierBody, Section};
+use acquaint_customer_view::{
+    ID_TYPES, ReadContext, TimelineOptions, namespace_of, profile_id, timeline,
+};
 use acquaint_error::Error;
 use acquaint_profile::Interaction;
 use serde_json::{Value, json};
 
-use super::{Answer, ID_TYPES, PAGE_MAX, Parameters, names, namespace_of};
-use crate::{ReadContext, TimelineOptions, render, timeline};
+use super::{Answer, PAGE_MAX, Parameters, names};
+use crate::render;
 
 const PAGE_DEFAULT: usize = 25;
 /// The earliest interactions that are searched for first messages, in growing steps.
@@ -40,7 +43,7 @@ pub(super) fn page(
         options.limit = step;
         options.page = timeline::visit(context, &disclosed, &parts, &options, |interaction| {
             for identifier in context.workspace.evidence_identifiers(interaction) {
-                let id = Some(render::profile_id(identifier.id));
+                let id = Some(profile_id(identifier.id));
                 if let Some(at) = page.iter().position(|(_, one)| one.profile_id == id) {
                     found[at]
                         .get_or_insert_with(|| entry(&disclosed, &page[at].1, Some(interaction)));

@@ -14,27 +14,16 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller};
 use acquaint_api::profiles::WithheldBody;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{ReadContext, namespace_of, profile_key, unwritten};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 
-use crate::render::unwritten;
-use crate::{Query, profile_key};
+use crate::Query;
 
 /// The largest page of a list other than the traits.
 const PAGE_MAX: usize = 100;
-
-/// The types of ids that Segment names differently, with their namespaces.
-const ID_TYPES: [(&str, &str); 7] = [
-    ("ios.id", "device_id"),
-    ("android.id", "device_id"),
-    ("ios.idfa", "advertising_id"),
-    ("android.idfa", "advertising_id"),
-    ("ios.push_token", "push_token"),
-    ("android.push_token", "push_token"),
-    ("phone_number", "phone"),
-];
 
 /// The query string of a request. Other parameters are ignored.
 #[derive(Debug, Default, Deserialize)]
@@ -103,7 +92,7 @@ impl Query {
             }
         };
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, action, move |_, context| read(context, &key, &asked)).await
+        self.reads.read(caller, action, move |context| read(context, &key, &asked)).await
     }
 
     /// The key of the customer with an external id.
@@ -119,7 +108,7 @@ impl Query {
     }
 }
 
-type Read = fn(&crate::ReadContext<'_>, &ProfileKey, &Parameters) -> Result<Answer, Error>;
+type Read = fn(&ReadContext<'_>, &ProfileKey, &Parameters) -> Result<Answer, Error>;
 
 impl Parameters {
     /// The size of the page. A larger one than `max` is reduced, which the cursor shows.
@@ -164,7 +153,7 @@ impl Answer {
     }
 
     /// Adds what a view leaves out of its profile.
-    fn about(self, context: &crate::ReadContext<'_>, view: &ProfileView) -> Self {
+    fn about(self, context: &ReadContext<'_>, view: &ProfileView) -> Self {
         Self {
             own_messages_only: context.is_own_only(view),
             claims: context.claim_ids(view),
@@ -177,11 +166,6 @@ impl Cursor {
     fn new(next: Option<String>, limit: usize) -> Self {
         Self { url: String::new(), has_more: next.is_some(), next: next.unwrap_or_default(), limit }
     }
-}
-
-/// The namespace for a type of Segment's ids. Any other type is returned as it is.
-pub fn namespace_of(kind: &str) -> &str {
-    ID_TYPES.iter().find(|(known, _)| *known == kind).map_or(kind, |(_, namespace)| namespace)
 }
 
 /// The names in a list with commas.

@@ -4,6 +4,9 @@
 
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{
+    AnchorConsents, Part, ReadContext, TimelineOptions, profile_id, unwritten,
+};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Monoid, Rollup, Timestamp, Trust};
@@ -13,9 +16,8 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::traits::{RETENTION, has_expired};
 use super::window::{BUDGET, Window};
-use crate::fold::extent::Part;
-use crate::render::{self, ExperienceJson, ProfileJson};
-use crate::{AnchorConsents, ExperienceFields, LookupOptions, ReadContext, TimelineOptions};
+use crate::render::{ExperienceJson, ProfileJson};
+use crate::{ExperienceFields, LookupOptions};
 
 const SECTIONS: [Section; 3] = [Section::Traits, Section::Preferences, Section::Consents];
 
@@ -69,7 +71,7 @@ pub(super) fn json(
         assurance: Default::default(),
     };
     let json = serde_json::to_vec(&EarlierJson { profile, truncated, expires });
-    Ok(json.map_err(render::unwritten)?.into())
+    Ok(json.map_err(unwritten)?.into())
 }
 
 /// Replaces the later statements of a rollup with those until a time, and returns whether all were
@@ -95,7 +97,7 @@ fn turn_back(
         if interaction.trust == Trust::Public && interaction.received.day() > at.day() {
             continue;
         }
-        let stated = rollup_in(context.workspace, &interaction)?;
+        let stated = rollup_in(context.workspace, &interaction);
         if !stated.consents.entries.is_empty() {
             consents.add(interaction.identifiers.anchor().id(&context.workspace.secret), &stated);
         }
@@ -119,7 +121,7 @@ impl Serialize for EarlierJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { profile, truncated, expires } = self;
         let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("id", &render::profile_id(profile.view.canonical))?;
+        map.serialize_entry("id", &profile_id(profile.view.canonical))?;
         profile.facts(&mut map)?;
         map.serialize_entry("asOf", &profile.at.to_string())?;
         if !truncated.is_empty() {

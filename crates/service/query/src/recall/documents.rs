@@ -6,6 +6,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acquaint_access::Disclosed;
+use acquaint_customer_view::{Part, ReadContext, TimelineOptions, timeline};
 use acquaint_error::Error;
 use acquaint_profile::reading::{
     Aliases, SIDES, Side, WORDS, id_of, is_reference, plain_name, readable,
@@ -17,7 +18,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::traits::Statements;
 use super::window::Window;
-use crate::{Part, ReadContext, TimelineOptions, render, timeline};
+use crate::render;
 
 /// The ids of one interaction that join it with others.
 const LINKS_MAX: usize = 8;

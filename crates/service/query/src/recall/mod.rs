@@ -22,12 +22,12 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::ProfileKey;
+use acquaint_customer_view::{parse_time, time};
 use acquaint_error::Error;
 use bytes::Bytes;
 
 pub use page::RecallOptions;
 
-use crate::options::{parse_time, time};
 use crate::{LookupOptions, Query};
 
 impl Query {
@@ -40,10 +40,9 @@ impl Query {
         options: RecallOptions,
     ) -> Result<Bytes, Error> {
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadTimeline, move |_, context| {
-            page::json(context, &key, &options)
-        })
-        .await
+        self.reads
+            .read(caller, Action::ReadTimeline, move |context| page::json(context, &key, &options))
+            .await
     }
 
     /// The values of a trait before a time, as the JSON of a
@@ -57,10 +56,11 @@ impl Query {
     ) -> Result<Bytes, Error> {
         let to = time("to", to)?;
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadProfile, move |_, context| {
-            traits::history(context, &key, &name, to)
-        })
-        .await
+        self.reads
+            .read(caller, Action::ReadProfile, move |context| {
+                traits::history(context, &key, &name, to)
+            })
+            .await
     }
 
     /// The traits, preferences and consents at a time, as the JSON of a
@@ -74,9 +74,10 @@ impl Query {
     ) -> Result<Bytes, Error> {
         let (time, options) = (parse_time("as_of", time)?, as_of::narrowed(options)?);
         self.usage.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadProfile, move |_, context| {
-            as_of::json(context, &key, time, &options)
-        })
-        .await
+        self.reads
+            .read(caller, Action::ReadProfile, move |context| {
+                as_of::json(context, &key, time, &options)
+            })
+            .await
     }
 }

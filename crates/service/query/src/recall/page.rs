@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
 use acquaint_api::limits::{RECALL_HITS_DEFAULT, RECALL_HITS_MAX, RECALL_QUESTION_BYTES_MAX};
-use acquaint_api::profiles::RecallQuery;
+use acquaint_api::profiles::TimelineQuery;
 use acquaint_api::story::TallyBody;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::{
+    Part, ReadContext, TimelineOptions, check_page, page_size, timeline, unwritten,
+};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, MessageId, Timestamp};
@@ -15,12 +18,11 @@ use bytes::Bytes;
 use super::search::{Cursor, Search};
 use super::traits::{Change, Statements, bodies, has_traits};
 use super::window::Window;
-use crate::fold::extent::Part;
-use crate::options::check_page;
 use crate::parsed::page_weight;
+use crate::render;
+use crate::render::time_zone::time_zone;
 use crate::tally::Matches;
-use crate::timeline::{self, PageJson};
-use crate::{ReadContext, TimelineOptions, page_size, render};
+use crate::timeline_page::PageJson;
 
 /// The options of a search, or of a page with changes.
 #[derive(Clone, Debug)]
@@ -31,19 +33,12 @@ pub struct RecallOptions {
     tally: bool,
 }
 
-impl TryFrom<&RecallQuery> for RecallOptions {
-    type Error = Error;
-
-    fn try_from(query: &RecallQuery) -> Result<Self, Error> {
-        Self::new(query, false)
-    }
-}
-
 impl RecallOptions {
     /// Validates a request. With `tally`, its first page counts and sums all matches.
-    pub fn new(query: &RecallQuery, tally: bool) -> Result<Self, Error> {
-        let Some(question) = query.q.as_deref().map(str::trim).filter(|q| !q.is_empty()) else {
-            let filters = TimelineOptions::try_from(&query.timeline)?;
+    pub fn new(query: &TimelineQuery) -> Result<Self, Error> {
+        let tally = query.tally;
+        let Some(question) = query.question() else {
+            let filters = TimelineOptions::try_from(query)?;
             check_page(filters.page, timeline::question(&filters))?;
             return Ok(Self { search: None, filters, tally });
         };
@@ -51,8 +46,8 @@ impl RecallOptions {
             let message = format!("`q` exceeds the limit of {RECALL_QUESTION_BYTES_MAX} bytes");
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
-        let limit = page_size(query.timeline.limit, RECALL_HITS_DEFAULT, RECALL_HITS_MAX)?;
-        let filters = TimelineOptions { limit, ..TimelineOptions::try_from(&query.timeline)? };
+        let limit = page_size(query.limit, RECALL_HITS_DEFAULT, RECALL_HITS_MAX)?;
+        let filters = TimelineOptions { limit, ..TimelineOptions::try_from(query)? };
         let cursor = Cursor::of(question, &filters, tally)?;
         Ok(Self { search: Some((question.to_owned(), cursor)), filters, tally })
     }
@@ -71,7 +66,7 @@ pub(super) fn json(
     let mut page = Page { context, view: &view, disclosed, parts, json, with_traits };
     let RecallOptions { filters, tally, .. } = options;
     page.json.tally = (*tally && filters.page.is_none()).then(TallyBody::default);
-    page.json.time_zone = context.time_zone().filter(|_| *tally).map(str::to_owned);
+    page.json.time_zone = time_zone(context).filter(|_| *tally).map(str::to_owned);
     match &options.search {
         Some(_) if !disclosed.has_consent() => {}
         Some((question, cursor)) => {
@@ -86,7 +81,7 @@ pub(super) fn json(
             }
         }
     }
-    Ok(serde_json::to_vec(&page.json).map_err(render::unwritten)?.into())
+    Ok(serde_json::to_vec(&page.json).map_err(unwritten)?.into())
 }
 
 /// A page that is being filled.

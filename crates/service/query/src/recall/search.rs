@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_api::PageToken;
 use acquaint_api::profiles::HitBody;
 use acquaint_api::story::{EVERYTHING, TallyBody};
+use acquaint_customer_view::{TimelineOptions, TimelinePosition, check_page, timeline, unwritten};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{Aliases, OrderStep, Reading, Role, Side, plain_name};
@@ -20,10 +21,7 @@ use super::page::Page;
 use super::passage::{passage, whole_text};
 use super::traits::{Change, Replay};
 use super::window::Window;
-use crate::fold::kept::TimelinePosition;
-use crate::options::check_page;
 use crate::tally::Matches;
-use crate::{TimelineOptions, render, timeline};
 
 /// The interactions that a hit brings, and the next turns among them.
 const RELATED_MAX: usize = 6;
@@ -140,7 +138,7 @@ impl Search<'_> {
                 passage: passage(disclosed, aliases, &ranking, &interaction),
                 related: related.collect::<Result<_, Error>>()?,
             };
-            let json = serde_json::value::to_raw_value(&body).map_err(render::unwritten)?;
+            let json = serde_json::value::to_raw_value(&body).map_err(unwritten)?;
             bytes += json.get().len() + page.add(&interaction)?;
             page.json.hits.push(json);
             if let Some(tally) = &mut page.json.tally {

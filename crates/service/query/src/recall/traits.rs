@@ -9,16 +9,15 @@ use std::collections::{BTreeMap, VecDeque};
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{Section, TraitChangeBody, TraitHistoryBody};
+use acquaint_customer_view::{Part, ReadContext, TimelineOptions, profile_id, unwritten};
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Entry, StatementKey, TRAITS_MAX, TraitRules};
-use acquaint_profile::{AsJson, Flags, Interaction, Kind, MessageId, Timestamp, Value};
-use acquaint_replica::rollups::rollup_of;
+use acquaint_profile::{AsJson, Flags, Interaction, Kind, MessageId, Rollup, Timestamp, Value};
 use bytes::Bytes;
 
 use super::window::{BUDGET, Window};
-use crate::fold::extent::Part;
 use crate::parsed::page_weight;
-use crate::{ReadContext, TimelineOptions, render};
+use crate::render;
 
 /// The latest changes of one trait that a replay keeps, and those in one response.
 const CHANGES_MAX: usize = 1_000;
@@ -137,7 +136,7 @@ impl Statements {
         self.rows.sort_unstable();
         for (_, _, row) in self.rows {
             let interaction = window.interaction(row)?;
-            let mut rollup = rollup_of(&interaction)?;
+            let mut rollup = Rollup::of(&interaction);
             rollup.apply_trait_rules(rules);
             let stated = rollup.traits.entries.into_iter();
             for (key, entry) in stated.filter(|(key, _)| visible.include(&key.subject)) {
@@ -210,7 +209,7 @@ pub(super) fn history(
     let folded = context.fold(&view)?;
     let disclosed = context.disclosed_of(&view, &folded);
     let mut body = TraitHistoryBody {
-        id: render::profile_id(view.canonical),
+        id: profile_id(view.canonical),
         withheld: disclosed.withheld(|section| section == Section::Traits, false),
         pending: view.pending,
         own_messages_only: context.is_own_only(&view),
@@ -249,7 +248,7 @@ pub(super) fn history(
             .extend((is_cut || window.truncated || view.truncated).then(|| BUDGET.into()));
         body.truncated.extend(has_reduced.then(|| RETENTION.into()));
     }
-    Ok(serde_json::to_vec(&body).map_err(render::unwritten)?.into())
+    Ok(serde_json::to_vec(&body).map_err(unwritten)?.into())
 }
 
 /// Whether retention can have removed a statement of this time, also under an earlier policy.

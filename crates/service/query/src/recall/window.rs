@@ -6,16 +6,14 @@
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
 
+use acquaint_customer_view::timeline::{Merge, ranges};
+use acquaint_customer_view::{
+    Part, ReadContext, TimelineOptions, TimelinePosition, astray, interactions_at_once, position_of,
+};
 use acquaint_error::Error;
 use acquaint_profile::Interaction;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Order, codec};
-
-use crate::fold::extent::Part;
-use crate::fold::kept::{TimelinePosition, position_of};
-use crate::fold::{astray, interactions_at_once};
-use crate::timeline::{Merge, ranges};
-use crate::{ReadContext, TimelineOptions};
 
 /// The rows of a window. A page token has 16 bits for the number of a hit.
 const ROWS_MAX: usize = 50_000;

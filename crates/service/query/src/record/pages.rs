@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_customer_view::{Depth, Place};
 use acquaint_error::Error;
 use acquaint_experience_model::Entry;
 use acquaint_experience_rows::Write;
@@ -10,7 +11,7 @@ use acquaint_experience_rows::{damaged, encode};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 
-use crate::fold::shelves::{Depth, Place};
+use super::past::latest_max;
 
 /// The entries at which a page is full. Each message writes the latest page again.
 const PAGE_ENTRIES: usize = 64;
@@ -94,9 +95,11 @@ impl<'a> Pages<'a> {
     /// The writes that store the changes.
     pub(super) fn writes(&mut self, coverage: Coverage) -> Result<Vec<Write>, Error> {
         self.divide();
-        let (records, id) = (self.records, self.id);
+        let records = self.records;
+        let id = self.id;
         let mut next_number = self.stored.iter().max().map_or(0, |last| last + 1);
-        let (mut writes, mut gone) = (Vec::new(), self.stored.clone());
+        let mut writes = Vec::new();
+        let mut gone = self.stored.clone();
         let earlier = self.all.len() - 1;
         for Page { summary, content } in &mut self.all[..earlier] {
             if let Content::Changed(entries) = content {
@@ -124,9 +127,9 @@ impl<'a> Pages<'a> {
         depth: Depth,
         bytes_max: usize,
     ) -> Result<(Vec<Entry>, u64), Error> {
-        let mut selected =
-            Vec::with_capacity(depth.latest_max().min(self.all.len() * PAGE_ENTRIES));
-        let (mut bytes, mut is_full) = (0, false);
+        let mut selected = Vec::with_capacity(latest_max(depth).min(self.all.len() * PAGE_ENTRIES));
+        let mut bytes = 0;
+        let mut is_full = false;
         let mut shelves: BTreeMap<Place, (usize, Vec<Entry>)> = BTreeMap::new();
         for place in (0..self.all.len()).rev() {
             if is_full && !self.all[place].summary.has_notable {
@@ -145,11 +148,12 @@ impl<'a> Pages<'a> {
                 if !is_full {
                     bytes += entry.arrival.bytes;
                     selected.push(entry);
-                    is_full = selected.len() >= depth.latest_max() || bytes >= bytes_max;
+                    is_full = selected.len() >= latest_max(depth) || bytes >= bytes_max;
                 }
             }
         }
-        let (latest, mut bytes_left) = (selected.len() as u64, bytes_max);
+        let latest = selected.len() as u64;
+        let mut bytes_left = bytes_max;
         for (_, older) in shelves.into_values() {
             let reserved = bytes_left / 2;
             for entry in older {
@@ -190,7 +194,8 @@ impl<'a> Pages<'a> {
                 self.all.push(page);
                 continue;
             };
-            let (mut own, mut weight) = (Vec::<Entry>::new(), 0);
+            let mut own = Vec::<Entry>::new();
+            let mut weight = 0;
             for entry in entries {
                 if weight >= PAGE_ENTRIES && own.last().is_some_and(|last| last.time < entry.time) {
                     self.all.push(Page::changed(std::mem::take(&mut own)));

@@ -10,6 +10,7 @@ use acquaint_access::Disclosed;
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::COMPUTED_FIELD;
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
+use acquaint_customer_view::{Depth, Folded, ReadContext, identifiers};
 use acquaint_error::Error;
 use acquaint_experience_model::{ComputedTrait, Customer};
 use acquaint_experience_rows::HasExperience;
@@ -17,9 +18,9 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::{Timestamp, Value};
 use serde_json::Map;
 
-use crate::disclosed::identifiers;
 use crate::options::ComputedFields;
-use crate::{Depth, Folded, ReadContext};
+use crate::record::lookup::recorded_past;
+use crate::record::past::stored_past;
 
 /// The computed traits of a customer, as a caller sees them.
 #[derive(Default)]
@@ -101,10 +102,12 @@ impl<'a> Wanted<'a> {
             Some(customer) => customer,
             None => {
                 past = match disclosure.hides_identifiers() {
-                    true => context.past(view, folded, definitions, Depth::Notable, |one| {
-                        sent.extend(one.identifiers.iter().map(|one| one.value.clone()));
-                    })?,
-                    false => context.recorded_past(view, folded, definitions, Depth::Notable)?,
+                    true => {
+                        stored_past(context, view, folded, definitions, Depth::Notable, |one| {
+                            sent.extend(one.identifiers.iter().map(|one| one.value.clone()));
+                        })?
+                    }
+                    false => recorded_past(context, view, folded, definitions, Depth::Notable)?,
                 };
                 own = past.customer();
                 &own

@@ -10,6 +10,7 @@ use acquaint_api::experience::{
     LifetimeValueBody, PointsBody, PointsReasonBody, StageBody,
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
+use acquaint_customer_view::{Depth, Folded, ReadContext, WholeStory};
 use acquaint_error::Error;
 use acquaint_experience_model::{Customer, Emotion, Measures, Number, Points, Score};
 use acquaint_experience_rows::HasExperience;
@@ -21,8 +22,9 @@ use super::accounts::OwnAccounts;
 use super::computed::Wanted;
 use super::evaluated::ExperienceJson;
 use crate::options::ComputedFields;
-use crate::story::WholeStory;
-use crate::{Depth, ExperienceFields, Folded, LookupOptions, Past, ReadContext};
+use crate::record::lookup::recorded_past;
+use crate::record::past::whole_story;
+use crate::{ExperienceFields, LookupOptions, Past};
 
 /// The data that friction, bad experiences and risk read.
 pub static MEASURED_DATA: [Data; 5] =
@@ -57,7 +59,7 @@ impl ExperienceJson {
         let definitions = &context.workspace.experience().definitions;
         let is_asked = asked.segments || asked.measures || asked.stage || asked.emotion;
         let past = (is_asked && disclosed.has_consent())
-            .then(|| context.recorded_past(view, folded, definitions, depth))
+            .then(|| recorded_past(context, view, folded, definitions, depth))
             .transpose()?;
         let customer = past.as_ref().map(Past::customer);
 
@@ -75,7 +77,7 @@ impl ExperienceJson {
         }
         let Some((past, customer)) = past.as_ref().zip(customer) else { return Ok((json, None)) };
         json.evaluate(context, disclosed, asked, &customer, at);
-        Ok((json, options.story.then(|| context.whole_story(past, customer, folded)).flatten()))
+        Ok((json, options.story.then(|| whole_story(context, past, customer, folded)).flatten()))
     }
 
     fn withhold_all(&mut self, asked: ExperienceFields) {

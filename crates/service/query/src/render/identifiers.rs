@@ -2,12 +2,10 @@
 
 use acquaint_access::{Disclosed, Names};
 use acquaint_api::profiles::{IdentifierBody, Section};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_identity::{IdentifierId, Member, ProfileView, Rank};
 use acquaint_profile::ProfileId;
 use serde::ser::{Serialize, SerializeMap, Serializer};
-
-use super::profile_id;
-use crate::context::ReadContext;
 
 /// An identifier, borrowed from the profile view.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,16 +7,15 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acquaint_access::{Disclosed, DisclosedValue};
-use acquaint_api::profiles::{AnnotationBody, Section, WithheldBody};
+use acquaint_api::profiles::{AnnotationBody, ExportLine, Section, WithheldBody};
 use acquaint_api::tracking::Note;
+use acquaint_customer_view::{notes, unwritten};
 use acquaint_error::Error;
 use acquaint_profile::{Day, Flags, Identifier, Interaction, Kind, Timestamp, Trust, Value};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
 use super::profile::{Text, number};
-use super::unwritten;
-use crate::render::notes::notes;
 
 type Members<'a> = BTreeMap<Cow<'a, str>, DisclosedValue<'a>>;
 
@@ -54,6 +53,8 @@ struct InteractionJson<'a> {
     withheld: Vec<WithheldBody>,
     #[serde(skip_serializing_if = "Option::is_none")]
     annotation: Option<AnnotationBody>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    format: Option<u32>,
 }
 
 /// A line of an export.
@@ -71,6 +72,7 @@ pub fn exported<'a>(
 ) -> InteractionLine<'a> {
     let is_evidence = interaction.trust != Trust::Server;
     let mut interaction = InteractionJson {
+        format: Some(ExportLine::FORMAT),
         profile_id,
         received: None,
         received_on: is_evidence.then(|| Text(interaction.received.day())),
@@ -106,6 +108,7 @@ fn json<'a>(disclosed: &Disclosed<'a>, interaction: &'a Interaction) -> Interact
     let has = |flag| interaction.flags.contains(flag);
     let context = disclosed.shows_context().then(|| interaction.sent_context());
     InteractionJson {
+        format: None,
         profile_id: None,
         message_id: disclosed.message_id(interaction.message_id.as_str()),
         kind: interaction.kind.as_str(),

@@ -1,16 +1,15 @@
 //! A profile as JSON, serialized directly from the fold.
 //!
-//! - Members, order and forms are those of [`ProfileBody`](acquaint_api::profiles::ProfileBody),
+//! - Members, order and forms are those of [`ProfileBody`],
 //!   the contract with clients. A test parses this output as a body, and serializes it to the same
 //!   bytes.
 //! - No text is copied: strings are borrowed from the fold and the view, and times and ids are
 //!   formatted into the output.
 
 use acquaint_access::{Disclosed, Names};
-use acquaint_api::profiles::{
-    Assurance, ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody,
-};
+use acquaint_api::profiles::{KeyLink, ProfileBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_api::story::StoryBody;
+use acquaint_customer_view::{Claimants, Folded, ReadContext};
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
 use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
@@ -20,10 +19,17 @@ use serde_json::value::RawValue;
 use super::evaluated::ExperienceJson;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
-use crate::Claimants;
-use crate::context::ReadContext;
-use crate::fold::Folded;
+use super::time_zone::time_zone;
 use crate::options::LookupOptions;
+
+/// The members of a lookup that say how far it can be relied on. See [`ProfileBody`].
+#[derive(Default)]
+pub struct Assurance {
+    pub(crate) valid_until: Option<String>,
+    pub(crate) link: Option<KeyLink>,
+    pub(crate) own_messages_only: bool,
+    pub(crate) claims: Vec<String>,
+}
 
 /// The serialized form of a profile.
 pub struct ProfileJson<'a> {
@@ -57,17 +63,17 @@ pub struct ProfileJson<'a> {
 
 impl ProfileJson<'_> {
     /// The visible entries of a section. None if it is not visible, or not requested.
-    pub(super) fn names(&self, section: Section) -> Option<&Names> {
+    fn names(&self, section: Section) -> Option<&Names> {
         self.disclosed.names(section).filter(|_| self.options.has(section))
     }
 
     /// Whether a section without named entries is visible and requested.
-    pub(super) fn wants(&self, section: Section) -> bool {
+    fn wants(&self, section: Section) -> bool {
         self.names(section).is_some()
     }
 
     /// The names of the incomplete sections.
-    pub(super) fn truncated(&self) -> Vec<&'static str> {
+    fn truncated(&self) -> Vec<&'static str> {
         let mut parts: Vec<&str> = self.folded.profile.rollup.truncated().collect();
         // If the profile has too many identifiers to list, the data under the others is missing
         // too.
@@ -85,7 +91,7 @@ impl ProfileJson<'_> {
         if self.interactions_truncated {
             parts.push("interactions");
         }
-        parts.extend(self.claimants.has_more.then_some(ClaimedProfileBody::CLAIMED_BY));
+        parts.extend(self.claimants.has_more.then_some(ProfileBody::CLAIMED_BY));
         parts.extend(self.context.claims_of(self.view).has_more.then_some("claims"));
         // The size of a section that is not visible is not visible either.
         parts.retain(|part| {
@@ -95,7 +101,7 @@ impl ProfileJson<'_> {
     }
 
     /// The other profile ids, if they are requested and visible.
-    pub(super) fn aliases(&self) -> impl Iterator<Item = acquaint_identity::IdentifierId> {
+    fn aliases(&self) -> impl Iterator<Item = acquaint_identity::IdentifierId> {
         let is_shown = self.options.verbose && self.disclosed.shows_all(Section::Identifiers);
         let members = self.view.members.iter().take_while(move |_| is_shown);
         let ids = members.flat_map(|member| &member.identifiers).map(|identifier| identifier.id);
@@ -208,8 +214,8 @@ impl ProfileJson<'_> {
             map.serialize_entry("orders", &Map(orders))?;
         }
         if self.wants(Section::Surveys) {
-            let mut surveys: Vec<(&str, Survey<'_>)> = (rollup.surveys.entries.iter())
-                .filter_map(|(survey, scores)| Some((survey.as_str(), Survey::of(scores)?)))
+            let mut surveys: Vec<(&str, ScoreSummary<'_>)> = (rollup.surveys.entries.iter())
+                .filter_map(|(survey, scores)| Some((survey.as_str(), ScoreSummary::of(scores)?)))
                 .collect();
             surveys.sort_unstable_by_key(|(name, _)| *name);
             let surveys = || surveys.iter().map(|(name, survey)| (*name, survey));
@@ -250,12 +256,12 @@ impl ProfileJson<'_> {
         map.serialize_entry("pending", &self.view.pending)?;
         if !self.claimants.ids.is_empty() {
             let ids = || self.claimants.ids.iter().copied().map(id);
-            map.serialize_entry(ClaimedProfileBody::CLAIMED_BY, &Seq(ids))?;
+            map.serialize_entry(ProfileBody::CLAIMED_BY, &Seq(ids))?;
         }
-        if let Some(zone) = self.story.as_ref().and(self.context.time_zone()) {
+        if let Some(zone) = self.story.as_ref().and(time_zone(self.context)) {
             map.serialize_entry("timeZone", zone)?;
         }
-        let Assurance { valid_until, link, own_messages_only, claims, .. } = &self.assurance;
+        let Assurance { valid_until, link, own_messages_only, claims } = &self.assurance;
         valid_until.iter().try_for_each(|until| map.serialize_entry("validUntil", until))?;
         link.iter().try_for_each(|link| map.serialize_entry("link", link))?;
         if *own_messages_only {
@@ -397,16 +403,16 @@ impl Serialize for Orders<'_> {
     }
 }
 
-pub(super) struct Survey<'a> {
-    pub(super) scores: &'a Scores,
-    pub(super) mean: Shown,
-    pub(super) lowest: &'a Entry<Thousandths>,
-    pub(super) highest: &'a Entry<Thousandths>,
-    pub(super) last: &'a Entry<Thousandths>,
+struct ScoreSummary<'a> {
+    scores: &'a Scores,
+    mean: Shown,
+    lowest: &'a Entry<Thousandths>,
+    highest: &'a Entry<Thousandths>,
+    last: &'a Entry<Thousandths>,
 }
 
-impl<'a> Survey<'a> {
-    pub(super) fn of(scores: &'a Scores) -> Option<Self> {
+impl<'a> ScoreSummary<'a> {
+    fn of(scores: &'a Scores) -> Option<Self> {
         Some(Self {
             scores,
             mean: Shown::mean(scores.sum, scores.count)?,
@@ -417,7 +423,7 @@ impl<'a> Survey<'a> {
     }
 }
 
-impl Serialize for Survey<'_> {
+impl Serialize for ScoreSummary<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(Some(6))?;
         map.serialize_entry("count", &self.scores.count)?;
@@ -433,12 +439,12 @@ impl Serialize for Survey<'_> {
 /// The same scores as sentiment, with the messages of the extremes.
 struct Sentiment<'a> {
     disclosed: &'a Disclosed<'a>,
-    scores: Survey<'a>,
+    scores: ScoreSummary<'a>,
 }
 
 impl<'a> Sentiment<'a> {
     fn of(disclosed: &'a Disclosed<'a>, scores: &'a Scores) -> Option<Self> {
-        Some(Self { disclosed, scores: Survey::of(scores)? })
+        Some(Self { disclosed, scores: ScoreSummary::of(scores)? })
     }
 }
 

@@ -7,6 +7,7 @@ use acquaint_api::story::{
     self as api, ConversationBody, MatterBody, MatterState, OrderBody, OrderStepBody, ParcelBody,
     PeakEndBody, ProductBody, StoryBody, StoryEventBody, StoryEventKind, WordsBody,
 };
+use acquaint_customer_view::Told;
 use acquaint_profile::reading::{MatterKind, OrderStep, Role, Side};
 use acquaint_profile::{Doubt, Kind, Timestamp};
 use acquaint_story::{
@@ -14,7 +15,6 @@ use acquaint_story::{
 };
 
 use super::profile::number;
-use crate::Told;
 
 /// The orders, and the conversations, of a recent story.
 const RECENT_MAX: usize = 20;

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Disclosed;
 use acquaint_api::story::TallyBody;
+use acquaint_customer_view::{Depth, ReadContext, TimelineOptions};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{AMOUNTS, CONVERSATION_IDS, OrderStep, Reading, Role, Shelf};
@@ -16,7 +17,6 @@ use acquaint_profile::{Channel, Currency, Interaction, Kind, MessageId, Money, T
 use acquaint_story::{Order, Story, longest_pause_ms};
 
 use super::{Amount, CONVERSATION, Tally, WITHOUT_AMOUNT};
-use crate::{Depth, ReadContext, TimelineOptions};
 
 /// The thing that several interactions can be about.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

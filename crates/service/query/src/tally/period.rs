@@ -8,7 +8,7 @@ use acquaint_experience_model::Zone;
 use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{Day, Timestamp};
 
-use crate::{Query, ReadContext};
+use crate::Query;
 
 /// The years in which a zone decides on the start of a day. Others only stand for "always".
 const YEARS: std::ops::Range<&str> = "1971".."2100";
@@ -21,7 +21,7 @@ impl Query {
         }
         let workspace = self.local.workspace(caller.workspace)?;
         let zone = workspace.experience().definitions.settings().zone();
-        // Two times in the wrong order give an empty page, as in each release.
+        // Two times in the wrong order give an empty page.
         let days = period.from.as_ref().zip(period.to.as_ref());
         if let Some((from, to)) =
             days.filter(|(from, to)| day(from).is_some() && day(to).is_some() && to < from)
@@ -31,14 +31,6 @@ impl Query {
         }
         let from = period.from.map(|from| instant(zone, from, false));
         Ok(Period { from, to: period.to.map(|to| instant(zone, to, true)) })
-    }
-}
-
-impl ReadContext<'_> {
-    /// The name of the workspace's time zone, unless it is UTC.
-    pub(crate) fn time_zone(&self) -> Option<&str> {
-        let zone = self.workspace.experience().definitions.settings().zone();
-        (!zone.is_utc()).then(|| zone.name())
     }
 }
 

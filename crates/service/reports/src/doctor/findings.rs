@@ -13,14 +13,14 @@ use acquaint_profile::Timestamp;
 use acquaint_profile::readable::counted;
 use acquaint_storage::row::{RemarkRow, SourceSample, SourceTotals};
 
-use super::{Affected, Holder, Namespace, SAMPLES_MAX, Survey};
+use super::{Affected, DataSurvey, Holder, Namespace, SAMPLES_MAX};
 
 /// The age at which the last message with a problem no longer counts, in milliseconds: a week.
 const RECENT_MS: i64 = 7 * 24 * 60 * 60 * 1_000;
 /// One in so many messages may have a problem. Every large stream has some of them.
 const MESSAGES_PER_PROBLEM: u64 = 1_000;
 
-pub(super) fn findings(survey: &Survey, now: Timestamp) -> Vec<FindingBody> {
+pub(super) fn findings(survey: &DataSurvey, now: Timestamp) -> Vec<FindingBody> {
     let mut findings = Vec::new();
     for (source, totals) in &survey.totals {
         of_messages(source, totals, now, &mut findings);

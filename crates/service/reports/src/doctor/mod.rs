@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! counts of the sources ─┐
-//! evidence by source ────┼─► Survey ─► findings, each with a remedy
+//! evidence by source ────┼─► DataSurvey ─► findings, each with a remedy
 //! identity graph ────────┘
 //! ```
 //!
@@ -16,9 +16,9 @@ mod survey;
 use std::collections::BTreeMap;
 
 use acquaint_api::profiles::DoctorBody;
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_query::ReadContext;
 use acquaint_storage::row::SourceTotals;
 
 use crate::{Reports, sources};
@@ -57,7 +57,7 @@ struct Namespace {
 
 /// The data that the findings depend on.
 #[derive(Debug, Default)]
-struct Survey {
+struct DataSurvey {
     /// The messages by source.
     totals: BTreeMap<String, SourceTotals>,
     /// By source: namespaces in which no value was ever linked to a person.
@@ -93,5 +93,6 @@ pub(crate) fn examine(
         findings: findings::findings(&survey, now),
         identifiers: survey.identifiers,
         complete: survey.is_complete,
+        warnings: Vec::new(),
     })
 }

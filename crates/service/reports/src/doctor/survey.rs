@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{
     Class, IdentifierId, KeyId, Lookup, Placement, Rank, Reader, Reason, RowKey, RowPrefix,
     RowValue, Source, SourceId, StrandId, Trust, VertexRow,
 };
-use acquaint_query::ReadContext;
 use acquaint_storage::row::SourceTotals;
 
-use super::{Affected, BYTES_MAX, Holder, Namespace, SAMPLES_MAX, Survey};
+use super::{Affected, BYTES_MAX, DataSurvey, Holder, Namespace, SAMPLES_MAX};
 
 /// Evidence that one check reads, at most.
 const EVIDENCE_MAX: usize = 100_000;
@@ -37,8 +37,8 @@ type Values = BTreeMap<String, BTreeMap<Rank, BTreeSet<IdentifierId>>>;
 pub(super) fn survey(
     context: &ReadContext<'_>,
     totals: BTreeMap<String, SourceTotals>,
-) -> Result<Survey, Error> {
-    let mut survey = Survey { totals, is_complete: true, ..Survey::default() };
+) -> Result<DataSurvey, Error> {
+    let mut survey = DataSurvey { totals, is_complete: true, ..DataSurvey::default() };
     let values = read_evidence(context, &mut survey)?;
     find_unlinked(context, &values, &mut survey)?;
     let sources = values.into_keys().map(|name| (Source(name.clone()).id(), name)).collect();
@@ -73,7 +73,7 @@ fn each_row(
     Ok(false)
 }
 
-fn read_evidence(context: &ReadContext<'_>, survey: &mut Survey) -> Result<Values, Error> {
+fn read_evidence(context: &ReadContext<'_>, survey: &mut DataSurvey) -> Result<Values, Error> {
     let mut values = Values::new();
     survey.is_complete &= each_row(context, &RowPrefix::Evidence, EVIDENCE_MAX, |_, value| {
         let RowValue::Evidence(evidence) = value else {
@@ -96,7 +96,7 @@ fn read_evidence(context: &ReadContext<'_>, survey: &mut Survey) -> Result<Value
 fn find_unlinked(
     context: &ReadContext<'_>,
     values: &Values,
-    survey: &mut Survey,
+    survey: &mut DataSurvey,
 ) -> Result<(), Error> {
     for (source, of_source) in values {
         for (rank, ids) in of_source.iter().filter(|(_, ids)| ids.len() >= VALUES_MIN) {
@@ -154,7 +154,7 @@ fn read_vertex(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Arc<Ve
 fn read_vertices(
     context: &ReadContext<'_>,
     sources: &BTreeMap<SourceId, String>,
-    survey: &mut Survey,
+    survey: &mut DataSurvey,
 ) -> Result<(), Error> {
     let mut claims_left = CLAIMS_MAX;
     let is_whole = each_row(context, &RowPrefix::Vertices, VERTICES_MAX, |key, value| {

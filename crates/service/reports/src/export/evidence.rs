@@ -5,9 +5,9 @@
 //! - All lines come from one view, so the digest belongs to exactly this evidence.
 
 use acquaint_api::profiles::{EvidenceLine, PartitionBody};
+use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{EvidenceIdentifier, Reader, RowKey, RowPrefix, RowValue};
-use acquaint_query::ReadContext;
+use acquaint_identity::{ALGORITHM, EvidenceIdentifier, Reader, RowKey, RowPrefix, RowValue};
 use acquaint_storage::PartitionDigest;
 use data_encoding::HEXLOWER;
 use serde::Serialize;
@@ -26,7 +26,7 @@ pub(crate) fn write(context: &ReadContext<'_>, mut chunks: Chunks<'_>) -> Result
 fn lines(context: &ReadContext<'_>, chunks: &mut Chunks<'_>) -> Result<(), Ended> {
     let serving = &*context.serving_rules().rules;
     let mut rules = json(serving)?;
-    rules["algorithm"] = serving.algorithm.number().into();
+    rules["algorithm"] = ALGORITHM.into();
     chunks.line(&EvidenceLine::Rules(rules))?;
     for prefix in [RowPrefix::Facts, RowPrefix::Evidence] {
         rows(context, &prefix, chunks)?;

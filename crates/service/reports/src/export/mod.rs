@@ -27,12 +27,10 @@ use std::ops::ControlFlow;
 
 use acquaint_access::{Disclosed, now};
 use acquaint_api::profiles::{ExportLine, WithheldBody};
+use acquaint_customer_view::{Attribution, ReadContext, identifiers, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, KeyId};
-use acquaint_query::Attribution;
 use acquaint_query::LookupOptions;
-use acquaint_query::ReadContext;
-use acquaint_query::identifiers;
 use acquaint_query::render::{self, ProfileJson, ProfileLine};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
@@ -166,7 +164,7 @@ fn interaction<'c>(
     if !disclosed.shows(&row.interaction) {
         return Ok(());
     }
-    chunks.line(&render::exported(disclosed, owner.map(render::profile_id), &row.interaction))
+    chunks.line(&render::exported(disclosed, owner.map(profile_id), &row.interaction))
 }
 
 /// The customers of the latest interactions, with their visible data.

@@ -5,11 +5,10 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::review::{MergeCandidateBody, MergeCandidatesBody};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{Explanation, KeyId, Reader, Reason, RowKey, RowPrefix, RowValue};
-use acquaint_query::ReadContext;
 use acquaint_query::explain::link_body;
-use acquaint_query::render;
 
 /// The rows that one page examines, at most.
 const ROWS_MAX: usize = 1_000;
@@ -63,7 +62,7 @@ fn candidate(
         return Ok(None);
     };
     Ok(Some(MergeCandidateBody {
-        profiles: [first, second].map(|id| render::profile_id(context.noted(id))),
+        profiles: [first, second].map(|id| profile_id(context.noted(id))),
         refusal: link_body::refused(context, refused)?,
     }))
 }

@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::now;
 use acquaint_api::review::ConsentChangeBody;
+use acquaint_customer_view::{AnchorConsents, Attribution, ReadContext, is_complete, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{
     Member, Preview, ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source,
 };
 use acquaint_profile::{Day, IdentifierId, Interaction, Profile, StrandId};
-use acquaint_query::{AnchorConsents, Attribution, ReadContext, is_complete, render};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::RevokedScope;
 
@@ -63,7 +63,7 @@ impl ConsentChanges {
     /// The changes by taking back the grants of a source, or its unproved opt-outs.
     pub(super) fn of_source(
         context: &ReadContext<'_>,
-        scope: RevokedScope<'_>,
+        scope: &RevokedScope,
     ) -> Result<Self, Error> {
         let prefix = RowPrefix::SourceStrands(Source(scope.source().to_owned()).id());
         let strands = context.rows().scan(&prefix, None, STRANDS_MAX + 1)?;
@@ -96,7 +96,7 @@ impl ConsentChanges {
         &mut self,
         context: &ReadContext<'_>,
         view: &ProfileView,
-        scope: RevokedScope<'_>,
+        scope: &RevokedScope,
     ) -> Result<(), Error> {
         let before = context.fold(view)?.profile;
         let mut decided = before.rollup.consents.entries.values();
@@ -109,7 +109,7 @@ impl ConsentChanges {
         let mut consents = AnchorConsents::default();
         for_each_interaction(context, &context.extent(view)?, |one| {
             let flags = one.flags | scope.flag_of(one);
-            let stated = rollup_in(context.workspace, &Interaction { flags, ..one.clone() })?;
+            let stated = rollup_in(context.workspace, &Interaction { flags, ..one.clone() });
             consents.add(one.identifiers.anchor().id(&context.workspace.secret), &stated);
             Ok::<_, Error>(())
         })?;
@@ -153,7 +153,7 @@ impl ConsentChanges {
         for purpose in purposes.into_iter().filter(|one| old.get(*one) != new.get(*one)) {
             if shown.include(purpose) {
                 let key = context.label(member.vertex, member.rank, &member.key);
-                let id = render::profile_id(context.noted(view.canonical));
+                let id = profile_id(context.noted(view.canonical));
                 let mut change = ConsentChangeBody::new(key, id, purpose.clone());
                 change.before = old.get(purpose).copied();
                 change.after = new.get(purpose).copied();

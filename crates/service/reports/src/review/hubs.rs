@@ -1,10 +1,9 @@
 //! The queue of hubs, in the order of their hashes. Hubs have no index, so a page reads vertices.
 
 use acquaint_api::review::{HubBody, HubsBody};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, VertexRow};
-use acquaint_query::ReadContext;
-use acquaint_query::render;
 
 /// The vertices that one page examines, at most.
 const ROWS_MAX: usize = 50_000;
@@ -47,7 +46,7 @@ fn hub(
     };
     Ok(Some(HubBody {
         key: context.name(vertex)?,
-        id: render::profile_id(context.noted(row.canonical)),
+        id: profile_id(context.noted(row.canonical)),
         namespace: context.namespace(side.rank.0).to_owned(),
         neighbours: side.neighbours,
         limit: side.cap,

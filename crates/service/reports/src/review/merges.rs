@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 
 use acquaint_api::changes::ChangeKind;
 use acquaint_api::review::{MergeBody, MergedProfileBody, MergesBody};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_feed::Feed;
 use acquaint_identity::{IdentifierId, ProfileChange};
-use acquaint_query::ReadContext;
-use acquaint_query::{changes, render};
 use acquaint_storage::row::FeedChange;
 
 /// The log entries that one page examines, at most.
@@ -52,12 +51,12 @@ pub(super) fn page(
 
 /// The body of a change in which profiles exchanged identifiers.
 fn merge(context: &ReadContext<'_>, change: &ProfileChange) -> Result<Option<MergeBody>, Error> {
-    let texts = |ids: &BTreeSet<_>| ids.iter().copied().map(render::profile_id).collect::<Vec<_>>();
+    let texts = |ids: &BTreeSet<_>| ids.iter().copied().map(profile_id).collect::<Vec<_>>();
     let kind = ChangeKind::of(&texts(&change.old), &texts(&change.new));
     if !matches!(kind, ChangeKind::Merged | ChangeKind::Split | ChangeKind::Regrouped) {
         return Ok(None);
     }
-    let (cause, fact, _) = changes::cause(change.cause);
+    let (cause, fact, _) = acquaint_changes::cause(change.cause);
     Ok(Some(MergeBody {
         kind,
         cause,
@@ -76,7 +75,7 @@ fn profiles(
     for id in ids.iter().take(PROFILES_MAX) {
         let vertex = context.resolve(|resolver| resolver.resolve(*id))?;
         profiles.push(MergedProfileBody {
-            id: render::profile_id(context.noted(*id)),
+            id: profile_id(context.noted(*id)),
             key: vertex.map(|vertex| context.name(vertex)).transpose()?,
         });
     }

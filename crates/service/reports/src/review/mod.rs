@@ -16,11 +16,10 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
-use acquaint_api::review::{FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody};
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_customer_view::{ReadContext, page_size};
 use acquaint_error::Error;
 use acquaint_identity::Fact;
-use acquaint_query::ReadContext;
-use acquaint_query::page_size;
 use serde::Serialize;
 
 use crate::Reports;
@@ -31,7 +30,7 @@ impl Reports {
         self: &Arc<Self>,
         caller: &Caller,
         fact: Fact,
-    ) -> Result<FactEffectBody, Error> {
+    ) -> Result<PreviewBody, Error> {
         self.review(caller, Action::PreviewFact, move |context| preview::body(context, &fact)).await
     }
 
@@ -79,8 +78,8 @@ impl Reports {
     ) -> Result<T, Error> {
         caller.require(Scope::ProfilesRead)?;
         self.usage.check_lookups(caller, 1)?;
-        self.query
-            .read(caller, action, |_, context| {
+        self.reads
+            .read(caller, action, |context| {
                 context.disclosure().require_links("the review of identities")?;
                 context.count_json(read(context)?)
             })

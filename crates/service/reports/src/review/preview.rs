@@ -1,11 +1,10 @@
 //! The response body of the preview of a fact.
 
 use acquaint_api::ErrorCode;
-use acquaint_api::review::{FactEffectBody, PreviewBody, PreviewedProfileBody};
+use acquaint_api::review::{PreviewBody, PreviewedProfileBody};
+use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{Fact, Preview, ProfileView, Statement};
-use acquaint_query::ReadContext;
-use acquaint_query::render;
 use acquaint_storage::row::RevokedScope;
 
 use super::consents::ConsentChanges;
@@ -14,7 +13,7 @@ use super::consents::ConsentChanges;
 const IDENTIFIERS_MAX: usize = 100;
 
 /// The effect of a fact.
-pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<FactEffectBody, Error> {
+pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<PreviewBody, Error> {
     for end in fact.statement.ends() {
         context.noted(end.id);
     }
@@ -22,22 +21,22 @@ pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<FactEffectB
         .map_err(|refusal| Error::refused(ErrorCode::InvalidRequest, refusal.to_string()))?;
     let consents = match &fact.statement {
         Statement::RevokeStatements(scope) => {
-            ConsentChanges::of_source(context, RevokedScope::parse(&scope.0))?
+            ConsentChanges::of_source(context, &RevokedScope::parse(&scope.0))?
         }
         _ => ConsentChanges::of_profiles(context, &preview)?,
     };
-    let profiles = PreviewBody {
+    Ok(PreviewBody {
         before: preview.before.iter().map(|view| profile(context, view)).collect(),
         after: preview.after.iter().map(|view| profile(context, view)).collect(),
         complete: preview.is_complete && !consents.is_cut,
-    };
-    Ok(FactEffectBody::new(profiles, consents.changes))
+        consents: consents.changes,
+    })
 }
 
 fn profile(context: &ReadContext<'_>, view: &ProfileView) -> PreviewedProfileBody {
     let members = view.members.iter().take(IDENTIFIERS_MAX);
     PreviewedProfileBody {
-        id: render::profile_id(context.noted(view.canonical)),
+        id: profile_id(context.noted(view.canonical)),
         identifiers: members.map(|one| context.label(one.vertex, one.rank, &one.key)).collect(),
         truncated: view.truncated || view.members.len() > IDENTIFIERS_MAX,
     }

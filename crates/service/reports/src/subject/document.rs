@@ -2,7 +2,7 @@
 
 use acquaint_access::now;
 use acquaint_api::profiles::{SubjectFormat, SubjectSummaryBody};
-use acquaint_query::render::unwritten;
+use acquaint_customer_view::unwritten;
 use serde::Serialize;
 
 use super::others::Others;

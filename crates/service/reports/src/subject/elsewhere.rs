@@ -7,12 +7,11 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use acquaint_api::ProfileKey;
+use acquaint_customer_view::{Attribution, Part, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowValue, Trust};
+use acquaint_mentions::{TextMention, TextScan};
 use acquaint_profile::{Identifier, Timestamp};
-use acquaint_query::Part;
-use acquaint_query::erased::{TextMention, TextScan};
-use acquaint_query::{Attribution, ReadContext};
 use acquaint_storage::Key;
 
 use super::person::{Person, check_count};

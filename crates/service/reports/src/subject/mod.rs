@@ -23,15 +23,13 @@ use acquaint_api::profiles::{
     SubjectAccessBody, SubjectFactBody, SubjectQuery, SubjectSourceBody, SubjectSummaryBody,
     SubjectTransitionBody,
 };
+use acquaint_customer_view::{Claimants, Depth, ReadContext, names_sharers, profile_id};
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp};
-use acquaint_query::names_sharers;
 use acquaint_query::render::{self, ExperienceJson, ProfileJson};
-use acquaint_query::{
-    AuditFilters, Claimants, Depth, ExperienceFields, LookupOptions, ReadContext,
-};
+use acquaint_query::{AuditFilters, ExperienceFields, LookupOptions};
 use acquaint_storage::row::{InteractionRow, TransitionsRow};
 use acquaint_storage::{KeyRange, Read};
 use bytes::Bytes;
@@ -102,7 +100,7 @@ impl Reports {
 
 /// The omission of the profiles that may be the person too.
 fn claimed(claimants: &Claimants) -> Option<String> {
-    let mut ids = Vec::from_iter(claimants.ids.iter().copied().map(render::profile_id));
+    let mut ids = Vec::from_iter(claimants.ids.iter().copied().map(profile_id));
     ids.extend(claimants.has_more.then(|| "and more".to_owned()));
     (!ids.is_empty()).then(|| {
         format!(

@@ -11,12 +11,11 @@ use std::collections::BTreeSet;
 
 use acquaint_access::{Mention, ThirdParties};
 use acquaint_api::ProfileKey;
+use acquaint_customer_view::{ReadContext, unwritten};
 use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, KeyId, Lookup};
+use acquaint_mentions::unique_name;
 use acquaint_profile::{Kind, Value};
-use acquaint_query::ReadContext;
-use acquaint_query::erased::unique_name;
-use acquaint_query::render::unwritten;
 
 use super::person::{Person, check_count, for_each_interaction, named, vertex};
 
@@ -63,7 +62,9 @@ impl<'a> Others<'a> {
                 _ => own.insert(one.1),
             };
         }
-        own.extend(person.view.iter().flat_map(acquaint_query::identifiers).map(str::to_owned));
+        own.extend(
+            person.view.iter().flat_map(acquaint_customer_view::identifiers).map(str::to_owned),
+        );
         for one in person.facts.iter().flat_map(named) {
             if !person.vertices.contains(&vertex(context, one)) && !own.contains(&one.canonical) {
                 identifiers.insert(name(context, one));

@@ -8,15 +8,15 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_customer_view::timeline::Merge;
+use acquaint_customer_view::{
+    Claimants, Part, Reach, ReadContext, Steps, TimelineOptions, astray, certain,
+};
 use acquaint_error::Error;
 use acquaint_identity::{
     EvidenceIdentifier, FactRow, KeyId, Lookup, ProfileView, Scope, Statement,
 };
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
-use acquaint_query::Part;
-use acquaint_query::astray;
-use acquaint_query::timeline::Merge;
-use acquaint_query::{Claimants, Reach, ReadContext, Steps, TimelineOptions, certain};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{KeyRange, Order, Read, Slot};

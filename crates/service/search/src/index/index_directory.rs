@@ -16,7 +16,7 @@ use super::amendments::Amendments;
 use super::changes::Changes;
 use super::checked_files::CheckedFiles;
 use super::journal::Journal;
-use super::schema::{READABLE_VERSION_MIN, Schema, VERSION};
+use super::schema::{Schema, VERSION};
 use super::scrub::{IndexScrub, StaleFiles, sync};
 use super::{IndexSize, Options, Snapshot, Update};
 use crate::Error;
@@ -42,19 +42,19 @@ const VERIFY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The state that a commit holds beside its documents.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-struct Mark {
+struct CommitPayload {
     version: u32,
     /// Whether the index has every profile. Only then it serves.
     complete: bool,
     /// The cursor of the writer, in base64.
     cursor: String,
-    /// The CRC-32 of the cursor, since `meta.json` has none. Earlier programs did not write it.
-    cursor_checksum: Option<u32>,
+    /// The CRC-32 of the cursor, since `meta.json` has none.
+    cursor_checksum: u32,
     /// The amendments of this commit.
     journal: Journal,
 }
 
-impl Mark {
+impl CommitPayload {
     /// The mark of the last commit. None if there is none, or it has another form.
     fn read(index: &Index) -> Result<Option<Self>, Error> {
         Ok(index.load_metas()?.payload.and_then(|mark| serde_json::from_str(&mark).ok()))
@@ -89,21 +89,25 @@ enum Writer {
 
 /// A commit, as searches see it.
 struct Commit {
-    mark: Mark,
+    mark: CommitPayload,
     snapshot: Snapshot,
 }
 
 impl Commit {
     /// The commit with this mark, which the reader has loaded.
-    fn read(path: &Path, schema: &Schema, reader: &IndexReader, mark: Mark) -> Result<Self, Error> {
+    fn read(
+        path: &Path,
+        schema: &Schema,
+        reader: &IndexReader,
+        mark: CommitPayload,
+    ) -> Result<Self, Error> {
         let snapshot = Snapshot {
             searcher: reader.searcher(),
             schema: schema.clone(),
             amendments: Amendments::default(),
             cursor: BASE64.decode(mark.cursor.as_bytes()).unwrap_or_default(),
         };
-        let mut is_intact =
-            mark.cursor_checksum.is_none_or(|sum| sum == crc32fast::hash(&snapshot.cursor));
+        let mut is_intact = mark.cursor_checksum == crc32fast::hash(&snapshot.cursor);
         for segment in snapshot.searcher.segment_readers() {
             is_intact &=
                 segment.fast_fields().u64(schema.tie_column())?.num_docs() == segment.max_doc();
@@ -126,11 +130,11 @@ impl IndexDirectory {
     ) -> Result<Self, Error> {
         std::fs::create_dir_all(path).map_err(Error::directory(path))?;
         let index = Index::create_in_dir(path, schema.tantivy())?;
-        let mark = Mark { version: VERSION, ..Mark::default() };
+        let mark = CommitPayload { version: VERSION, ..CommitPayload::default() };
         Self::with(path, schema, index, mark, options, searching)
     }
 
-    /// Opens an index. None if it has another schema, or was never committed.
+    /// Opens an index. None if it has another version or schema, or was never committed.
     pub(super) fn open(
         path: &Path,
         schema: &Schema,
@@ -138,8 +142,7 @@ impl IndexDirectory {
         searching: &Executor,
     ) -> Result<Option<Self>, Error> {
         let index = Index::open_in_dir(path)?;
-        let is_readable = |mark: &Mark| (READABLE_VERSION_MIN..=VERSION).contains(&mark.version);
-        match Mark::read(&index)?.filter(is_readable) {
+        match CommitPayload::read(&index)?.filter(|mark| mark.version == VERSION) {
             Some(mark) if index.schema() == schema.tantivy() => {
                 Self::with(path, schema, index, mark, options, searching).map(Some)
             }
@@ -151,7 +154,7 @@ impl IndexDirectory {
         path: &Path,
         schema: &Schema,
         mut index: Index,
-        mark: Mark,
+        mark: CommitPayload,
         options: &Options,
         searching: &Executor,
     ) -> Result<Self, Error> {
@@ -176,11 +179,6 @@ impl IndexDirectory {
     /// Whether the index has every profile.
     pub(super) fn is_complete(&self) -> bool {
         self.last.load().mark.complete
-    }
-
-    /// Whether the documents have an earlier form than new ones.
-    pub(super) fn is_outdated(&self) -> bool {
-        self.last.load().mark.version < VERSION
     }
 
     /// The cursor of the last commit.
@@ -244,7 +242,7 @@ impl IndexDirectory {
         CheckedFiles::of(&self.path, &self.index)?;
         // An update in progress can replace the journal.
         if let Some(_no_update) = self.writer.try_lock()
-            && let Some(mark) = Mark::read(&self.index)?
+            && let Some(mark) = CommitPayload::read(&self.index)?
         {
             mark.journal.read(&self.path)?;
         }
@@ -327,7 +325,7 @@ impl IndexDirectory {
 
     /// Reads the last commit again.
     fn reload(&self) -> Result<(), Error> {
-        if let Some(mark) = Mark::read(&self.index)? {
+        if let Some(mark) = CommitPayload::read(&self.index)? {
             self.reader.reload()?;
             let commit = Commit::read(&self.path, &self.snapshot().schema, &self.reader, mark)?;
             self.last.store(Arc::new(commit));
@@ -348,12 +346,11 @@ impl IndexDirectory {
         let mut changes = Changes::new(&last.snapshot, writer)?;
         changes.apply(removed, documents, activities, self.amendments_max)?;
         let (amendments, records) = changes.finish(&expired);
-        let mark = Mark {
-            // Old documents remain until the next build.
-            version: last.mark.version,
+        let mark = CommitPayload {
+            version: VERSION,
             complete,
             cursor: BASE64.encode(&cursor),
-            cursor_checksum: Some(crc32fast::hash(&cursor)),
+            cursor_checksum: crc32fast::hash(&cursor),
             journal: match new_journal {
                 true => last.mark.journal.rewrite(&self.path, &amendments)?,
                 false => last.mark.journal.write(&self.path, &records, &amendments)?,

@@ -13,8 +13,6 @@ use crate::{Error, Measure, ProfileDocument};
 /// The version of the documents in an index. Change it with the terms, the columns or the text
 /// functions: every node then builds a new index.
 pub(super) const VERSION: u32 = 9;
-/// The oldest version that queries can still read, while the new index is being built.
-pub(super) const READABLE_VERSION_MIN: u32 = 3;
 
 /// The name of the column that orders profiles with equal scores.
 const TIE: &str = "tie";

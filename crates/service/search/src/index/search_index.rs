@@ -76,7 +76,7 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Opens the index. A directory that is missing, damaged or too old leaves an index that serves
+    /// Opens the index. A directory that is missing, damaged or of another version leaves an index that serves
     /// nothing until a build is complete. The threads that search get the priority of the caller.
     pub fn open(options: Options) -> Result<Self, Error> {
         let schema = Schema::new();
@@ -108,11 +108,6 @@ impl SearchIndex {
     /// The cursor of the last update. None if no index serves, and one must be built.
     pub fn cursor(&self) -> Option<Vec<u8>> {
         self.serving.load().as_ref().map(|serving| serving.cursor())
-    }
-
-    /// Whether a new index must be built: there is none, or its documents have an earlier form.
-    pub fn is_outdated(&self) -> bool {
-        self.serving.load().as_ref().is_none_or(|serving| serving.is_outdated())
     }
 
     /// Divides activities into those that can amend a document of the index that serves, and those
@@ -237,9 +232,7 @@ impl SearchIndex {
     /// Whether a mirror has seen all documents of the index that serves.
     pub fn is_mirrored(&self, mirror: &Mirror) -> bool {
         let serving = self.serving.load();
-        serving
-            .as_ref()
-            .is_some_and(|index| !index.is_outdated() && mirror.is_current(&index.snapshot()))
+        serving.as_ref().is_some_and(|index| mirror.is_current(&index.snapshot()))
     }
 
     /// Calls `changed` with each new document and each removed profile, as long as it returns true.
@@ -250,11 +243,7 @@ impl SearchIndex {
         workspace: WorkspaceId,
         changed: impl FnMut(ProfileId, Option<&ProfileDocument>) -> bool,
     ) -> Result<bool, Error> {
-        let serving = self
-            .serving
-            .load_full()
-            .filter(|serving| !serving.is_outdated())
-            .ok_or(Error::Building)?;
+        let serving = self.serving.load_full().ok_or(Error::Building)?;
         serving.guarded(|| mirror.follow(&serving.snapshot(), workspace, changed))
     }
 

@@ -15,7 +15,7 @@ const KINDS: [(&str, &str); 3] = [("", "All"), ("company", "Companies"), (HOUSEH
 const ALL_MEMBERS: &str = "All members";
 const WITH_MATTERS: &str = "With open matters";
 
-pub(super) async fn list(service: &impl Service, fields: &Fields) -> Result<Page, ServiceError> {
+pub(super) async fn list(service: &dyn Service, fields: &Fields) -> Result<Page, ServiceError> {
     let query = AccountsQuery {
         q: fields.text("q"),
         kind: fields.text("kind"),
@@ -51,7 +51,7 @@ pub(super) async fn list(service: &impl Service, fields: &Fields) -> Result<Page
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     id: &str,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -84,7 +84,7 @@ pub(super) async fn page(
 
 /// The card of a customer's accounts. A failure leaves the rest of the profile readable.
 pub(super) async fn of_customer(
-    service: &impl Service,
+    service: &dyn Service,
     profile: &ProfileBody,
     at: ReadOptions,
 ) -> Markup {

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::profiles::{
-    ClaimedProfileBody, InteractionBody, ProfileBody, RecallQuery, Section, TimelinePage,
-};
+use acquaint_api::profiles::{InteractionBody, ProfileBody, Section, TimelinePage};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
 use acquaint_context::distinct_hits;
@@ -32,7 +30,7 @@ const FILTERS: [&str; 5] = ["q", "channel", "event", "from", "to"];
 
 /// Reads a profile with the sources of its values and the ids of its identifiers.
 pub(super) async fn read(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     at: ReadOptions,
 ) -> Result<ProfileBody, ServiceError> {
@@ -60,7 +58,7 @@ pub(super) fn framed(profile: &ProfileBody, title: &'static str, content: Markup
 }
 
 pub(super) async fn profile(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     key: &str,
     fields: &Fields,
@@ -73,8 +71,7 @@ pub(super) async fn profile(
         at,
         interactions: 0,
     };
-    let ClaimedProfileBody { profile, claimed_by, .. } =
-        service.profile_with_claimants(key, &query).await?;
+    let profile = service.profile(key, &query).await?;
     let unproved = unproved(service, key, &profile, &query.at).await?;
     // Together with the story, these would rest on fewer interactions.
     let names = ["measures", "stage", "emotion", "segments", "computed"];
@@ -90,14 +87,13 @@ pub(super) async fn profile(
     let forms = Forms { viewer, id: &profile.id };
     let purposes = statement::purposes(service, &profile).await;
     let overview = overview(&profile, &latest, &forms, &purposes, html! { (accounts) (measured) });
-    let content =
-        html! { (statement::outcome(fields)) (unproved) (claimants(&claimed_by)) (overview) };
+    let content = html! { (statement::outcome(fields)) (unproved) (claimants(&profile.claimed_by)) (overview) };
     Ok(framed(&profile, "Profile", content))
 }
 
 /// The notice that the page shows more than a read with proof does.
 async fn unproved(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     profile: &ProfileBody,
     at: &ReadOptions,
@@ -107,14 +103,14 @@ async fn unproved(
         at: ReadOptions { proof: Some(true), ..at.clone() },
         ..ProfileQuery::default()
     };
-    let proved = service.profile_with_claimants(key, &query).await?;
-    let reached = Vec::from_iter(proved.profile.identifiers.iter().flatten());
+    let proved = service.profile(key, &query).await?;
+    let reached = Vec::from_iter(proved.identifiers.iter().flatten());
     let others = profile.identifiers.iter().flatten().filter(|one| {
         !reached.iter().any(|own| own.namespace == one.namespace && own.value == one.value)
     });
     let others = Vec::from_iter(others.take(UNPROVED_MAX));
     Ok(html! {
-        @if proved.assurance.own_messages_only {
+        @if proved.own_messages_only {
             p.notice.warn {
                 "The link is not proved: only a page connects " code { (key) } " with the rest of "
                 "this profile. It can be another person's."
@@ -181,12 +177,14 @@ fn overview(
 }
 
 pub(super) async fn timeline(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
     let midnight = |day: Date| format!("{day}T00:00:00Z");
+    let q = fields.text("q").filter(|q| !q.trim().is_empty());
     let query = TimelineQuery {
+        q: q.clone(),
         channel: fields.text("channel"),
         event: fields.text("event"),
         from: fields.optional("from")?.map(midnight),
@@ -196,11 +194,7 @@ pub(super) async fn timeline(
         ..TimelineQuery::default()
     };
     let profile = read(service, key, ReadOptions::default()).await?;
-    let q = fields.text("q").filter(|q| !q.trim().is_empty());
-    let page = match q.clone() {
-        None => service.timeline(key, &query).await?,
-        q => service.recall(key, &RecallQuery { q, timeline: query }).await?,
-    };
+    let page = service.timeline(key, &query).await?;
     let url = Url::customer(&profile.id, "/timeline");
     let is_whole =
         FILTERS.iter().all(|name| fields.get(name).is_none()) && page.withheld.is_empty();

@@ -123,7 +123,7 @@ pub(super) fn back(fields: &Fields) -> Url {
 }
 
 pub(super) async fn state(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     form: &Fields,
 ) -> Result<Url, ServiceError> {
@@ -133,7 +133,7 @@ pub(super) async fn state(
     Ok(back(form).with("stated", fact.id.as_str()))
 }
 
-pub(super) async fn undo(service: &impl Service, form: &Fields) -> Result<Url, ServiceError> {
+pub(super) async fn undo(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {
     let fact: String = form.required("fact")?;
     service.undo_fact(&fact).await?;
     Ok(back(form).with("undone", fact.as_str()))

@@ -12,7 +12,7 @@ use crate::request::Fields;
 use crate::view::{Url, identifier, problem, sentence, value};
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {

@@ -48,7 +48,7 @@ const PHRASES: [(&str, &str); 13] = [
 
 type Outcome<T> = Result<T, ServiceError>;
 
-pub(super) async fn privacy(service: &impl Service, viewer: &Viewer, key: &str) -> Outcome<Page> {
+pub(super) async fn privacy(service: &dyn Service, viewer: &Viewer, key: &str) -> Outcome<Page> {
     let profile = customer::read(service, key, ReadOptions::default()).await?;
     let copy = html! {
         @if viewer.may(&["export"]) && !viewer.is_masked && viewer.purpose.is_none() {
@@ -73,7 +73,7 @@ pub(super) async fn privacy(service: &impl Service, viewer: &Viewer, key: &str) 
 }
 
 pub(crate) async fn subject_file(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     format: SubjectFormat,
 ) -> Outcome<Vec<u8>> {
@@ -94,7 +94,7 @@ pub(crate) async fn subject_file(
     Ok(file)
 }
 
-async fn preview(service: &impl Service, key: &str) -> Markup {
+async fn preview(service: &dyn Service, key: &str) -> Markup {
     let request = ErasureRequest { keys: vec![key.to_owned()], ..ErasureRequest::default() };
     service.preview_erasure(&request).await.as_ref().map_or_else(problem, |body| form(key, body))
 }
@@ -153,7 +153,7 @@ fn form(key: &str, preview: &ErasurePreviewBody) -> Markup {
     }
 }
 
-pub(super) async fn erase(service: &impl Service, form: &Fields) -> Outcome<Url> {
+pub(super) async fn erase(service: &dyn Service, form: &Fields) -> Outcome<Url> {
     let mode = match form.get("mode") {
         Some("forget") => ErasureMode::Forget,
         Some("suppress") => ErasureMode::Suppress,
@@ -167,12 +167,12 @@ pub(super) async fn erase(service: &impl Service, form: &Fields) -> Outcome<Url>
     Ok(Url::erasure(&id, ""))
 }
 
-pub(super) async fn lift(service: &impl Service, id: &str) -> Outcome<Url> {
+pub(super) async fn lift(service: &dyn Service, id: &str) -> Outcome<Url> {
     service.lift_suppression(id).await?;
     Ok(Url::erasure(id, ""))
 }
 
-pub(super) async fn list(service: &impl Service, fields: &Fields) -> Outcome<Page> {
+pub(super) async fn list(service: &dyn Service, fields: &Fields) -> Outcome<Page> {
     let query = ErasuresQuery { page: fields.text("page"), ..ErasuresQuery::default() };
     let page = service.erasures(&query).await?;
     let previewed = match fields.get("key") {
@@ -208,7 +208,7 @@ pub(super) async fn list(service: &impl Service, fields: &Fields) -> Outcome<Pag
     Ok(Area::Erasures.page("Erasures", content))
 }
 
-pub(super) async fn receipt(service: &impl Service, id: &str) -> Outcome<Page> {
+pub(super) async fn receipt(service: &dyn Service, id: &str) -> Outcome<Page> {
     let body = service.erasure(id).await?;
     let about = html! { "Requested " (minute(&body.requested)) " UTC: " (counts(&body.counts)) };
     let content = html! {

@@ -19,7 +19,7 @@ use crate::view::{
 const CHOICES_MAX: usize = 200;
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     key: &str,
     fields: &Fields,

@@ -21,7 +21,7 @@ mod story;
 mod try_it;
 mod what_if;
 
-use acquaint_api::{ErrorCode, Service, ServiceError};
+use acquaint_api::{ErrorCode, ServiceError};
 
 use crate::Session;
 use crate::layout::Page;
@@ -35,9 +35,10 @@ pub(crate) use segments::{computed, members_file, save_segment, unsaved_segment}
 /// Returns the page of a request.
 pub(crate) async fn show(
     screen: &Screen,
-    Session { service, viewer }: &Session<impl Service>,
+    Session { service, viewer }: &Session,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
+    let service = service.as_ref();
     match screen {
         Screen::Search => start::page(service, viewer, fields).await,
         Screen::Queue => queue::page(service, viewer, fields).await,
@@ -85,9 +86,10 @@ pub(crate) async fn show(
 /// Makes a change, and returns the address of the next page.
 pub(crate) async fn change(
     change: &Change,
-    Session { service, viewer }: &Session<impl Service>,
+    Session { service, viewer }: &Session,
     form: &Fields,
 ) -> Result<Url, ServiceError> {
+    let service = service.as_ref();
     match change {
         Change::Statement(key) => statement::store(service, key, form).await,
         Change::Segment(name) => segments::change(service, name, form).await,

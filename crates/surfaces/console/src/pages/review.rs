@@ -3,7 +3,7 @@
 use acquaint_api::changes::{ChangeCause, ChangeKind};
 use acquaint_api::profiles::{LookupBody, LookupRequest, ProfileBody};
 use acquaint_api::review::{MergeBody, MergeCandidateBody, MergedProfileBody, ReviewQuery};
-use acquaint_api::{Service, ServiceError};
+use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
 
 use super::decision::{self, Decisions};
@@ -31,7 +31,7 @@ pub(super) fn framed(title: &'static str, about: &str, content: Markup) -> Page 
 }
 
 fn query(fields: &Fields) -> ReviewQuery {
-    ReviewQuery { limit: None, page: fields.text("page"), at: decision::read_options(fields) }
+    ReviewQuery { limit: None, page: fields.text("page") }
 }
 
 /// A page of a list, after the outcome of the previous decision.
@@ -50,11 +50,12 @@ pub(super) fn list(
 }
 
 pub(super) async fn candidates(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
-    let mut page = service.merge_candidates(&query(fields)).await?;
+    let mut page =
+        service.merge_candidates(&query(fields), &decision::read_options(fields)).await?;
     // Obvious relatives come last.
     page.candidates.sort_by_key(|one| matches!(&*one.refusal.rule, "first_names" | "birth_dates"));
     let request = LookupRequest {
@@ -117,11 +118,11 @@ fn candidate(
 }
 
 pub(super) async fn hubs(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
-    let page = service.hubs(&query(fields)).await?;
+    let page = service.hubs(&query(fields), &decision::read_options(fields)).await?;
     let decisions = Decisions { viewer, back: Url::of("/review/hubs") };
     let items = html! {
         @for hub in &page.hubs {
@@ -140,11 +141,11 @@ pub(super) async fn hubs(
 }
 
 pub(super) async fn decisions(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
-    let facts = service.facts().await?;
+    let facts = service.facts(&ReadOptions::default()).await?;
     let decisions = Decisions { viewer, back: Url::of("/review/decisions") };
     let items = html! {
         @if facts.truncated { li { "There are later decisions than this list can hold." } }
@@ -165,11 +166,11 @@ pub(super) async fn decisions(
 }
 
 pub(super) async fn merges(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
-    let page = service.merges(&query(fields)).await?;
+    let page = service.merges(&query(fields), &decision::read_options(fields)).await?;
     let decisions = Decisions { viewer, back: Url::of("/review/merges") };
     let items = html! { @for one in &page.merges { (merge(one)) } };
     let about = "Recent merges and splits of profiles, latest first.";

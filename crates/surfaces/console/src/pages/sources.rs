@@ -1,8 +1,8 @@
 //! The sources of messages with their verdicts and notes, and the identity doctor.
 
 use acquaint_api::profiles::{FindingBody, FindingCode};
-use acquaint_api::tracking::{ConnectorBody, LeftOutBody, RemarkBody, SourceBody, SourcesReport};
-use acquaint_api::{DoctorReport, Service, ServiceError};
+use acquaint_api::tracking::{ConnectorBody, LeftOutBody, RemarkBody, SourceBody};
+use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
 
 use crate::layout::{Area, Page};
@@ -26,10 +26,10 @@ fn framed(title: &'static str, about: &str, content: Markup) -> Page {
     Area::Sources.page(title, html! { (heading("Sources", about)) (tabs(title, &pages)) (content) })
 }
 
-pub(super) async fn list(service: &impl Service) -> Result<Page, ServiceError> {
-    let SourcesReport { list, left_out, .. } = service.sources_report().await?;
+pub(super) async fn list(service: &dyn Service) -> Result<Page, ServiceError> {
+    let list = service.sources().await?;
     let content = html! {
-        @for one in &list.sources { (source(one, &left_out)) }
+        @for one in &list.sources { (source(one, &list.left_out)) }
         @if list.sources.is_empty() { (empty("No source has sent a message yet.")) }
         @if list.truncated { p.notice.warn { "There are more sources than this list can hold." } }
     };
@@ -132,10 +132,10 @@ fn remark(badge: Markup, remark: &RemarkBody) -> Markup {
     }
 }
 
-pub(super) async fn doctor(service: &impl Service) -> Result<Page, ServiceError> {
-    let DoctorReport { check: report, warnings, .. } = service.doctor_report().await?;
+pub(super) async fn doctor(service: &dyn Service) -> Result<Page, ServiceError> {
+    let report = service.doctor().await?;
     let content = html! {
-        @for one in &warnings {
+        @for one in &report.warnings {
             p.notice { (sentence(&format!("{} {}", one.message, one.advice))) }
         }
         p.notice.good[report.findings.is_empty()] {

@@ -91,7 +91,7 @@ impl Forms<'_> {
 }
 
 /// The purposes that the form of a consent proposes: the customer's own, and then the workspace's.
-pub(super) async fn purposes(service: &impl Service, profile: &ProfileBody) -> Vec<String> {
+pub(super) async fn purposes(service: &dyn Service, profile: &ProfileBody) -> Vec<String> {
     let own = Vec::from_iter(profile.consents.iter().flatten().map(|one| one.purpose.clone()));
     // A viewer who may not list them gets no form.
     let known = service.consent_purposes(&ConsentPurposesQuery::default()).await;
@@ -112,7 +112,7 @@ pub(super) fn outcome(fields: &Fields) -> Markup {
 }
 
 pub(super) async fn store(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     form: &Fields,
 ) -> Result<Url, ServiceError> {
@@ -122,7 +122,7 @@ pub(super) async fn store(
 
 /// Stores a statement about a known customer, and returns its position.
 pub(super) async fn state(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     mut request: StatementRequest,
 ) -> Result<String, ServiceError> {
@@ -138,7 +138,7 @@ pub(super) async fn state(
 }
 
 async fn read(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     form: &Fields,
 ) -> Result<StatementRequest, ServiceError> {

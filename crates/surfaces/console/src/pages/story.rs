@@ -57,7 +57,7 @@ pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     key: &str,
     part: Part,

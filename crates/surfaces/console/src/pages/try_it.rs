@@ -53,7 +53,7 @@ const EXAMPLES: [(&str, &str); 4] = [
 
 type Outcome<T> = Result<T, ServiceError>;
 
-pub(super) async fn page(service: &impl Service, fields: &Fields) -> Outcome<Page> {
+pub(super) async fn page(service: &dyn Service, fields: &Fields) -> Outcome<Page> {
     let chosen = EXAMPLES.into_iter().find(|(label, _)| Some(*label) == fields.get("example"));
     let (_, members) = chosen.unwrap_or(EXAMPLES[0]);
     let id = Timestamp::now().as_millisecond();
@@ -64,7 +64,7 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Outcome<Pag
     Ok(show(service, &message, html! {}, cursor(service).await).await)
 }
 
-pub(super) async fn send(service: &impl Service, form: &Fields) -> Outcome<Page> {
+pub(super) async fn send(service: &dyn Service, form: &Fields) -> Outcome<Page> {
     let message: String = form.required("message")?;
     let cursor = cursor(service).await;
     let outcome = match service.ingest(&[&message]).await {
@@ -76,13 +76,13 @@ pub(super) async fn send(service: &impl Service, form: &Fields) -> Outcome<Page>
 }
 
 /// Waits for changes, and returns the parts that the script puts into the page.
-pub(super) async fn follow(service: &impl Service, fields: &Fields) -> Outcome<Page> {
+pub(super) async fn follow(service: &dyn Service, fields: &Fields) -> Outcome<Page> {
     let key: String = fields.required("key")?;
     let query = ChangesQuery {
         cursor: Some(fields.required("cursor")?),
         limit: Some(CHANGES_PAGE_MAX),
         wait_seconds: WAIT_SECONDS,
-        purpose: None,
+        ..ChangesQuery::default()
     };
     let page = service.changes(&query).await?;
     let at = ReadOptions { after: Some(page.position), ..ReadOptions::default() };
@@ -93,7 +93,7 @@ pub(super) async fn follow(service: &impl Service, fields: &Fields) -> Outcome<P
     Ok(Area::Try.page("Changes", content))
 }
 
-async fn cursor(service: &impl Service) -> Outcome<ChangeCursor> {
+async fn cursor(service: &dyn Service) -> Outcome<ChangeCursor> {
     Ok(service.changes(&ChangesQuery::default()).await?.cursor)
 }
 
@@ -109,7 +109,7 @@ fn key_of(message: &str) -> Option<String> {
 }
 
 async fn show(
-    service: &impl Service,
+    service: &dyn Service,
     message: &str,
     outcome: Markup,
     cursor: Outcome<ChangeCursor>,
@@ -182,7 +182,7 @@ fn feed(key: &str, cursor: &ChangeCursor, changes: Markup) -> Markup {
 }
 
 fn change(change: &ChangeBody) -> Markup {
-    let sections: Vec<&str> = change.sections.iter().map(|section| section.as_str()).collect();
+    let sections: Vec<&str> = change.sections.iter().map(String::as_str).collect();
     html! { li { span.badge.good { (change.kind.as_str()) } " " (terms::fields(&sections)) } }
 }
 

@@ -1,7 +1,7 @@
 //! The effect of a fact before it is stated, and the form that states it.
 
 use acquaint_api::profiles::FactStatement;
-use acquaint_api::review::{ConsentChangeBody, FactEffectBody, PreviewBody, PreviewedProfileBody};
+use acquaint_api::review::{ConsentChangeBody, PreviewBody, PreviewedProfileBody};
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
 
@@ -21,7 +21,7 @@ const KINDS: [(&str, &str); 4] = [
 const STAYING_MAX: usize = 3;
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -47,20 +47,20 @@ pub(super) async fn page(
 }
 
 async fn preview(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Markup, ServiceError> {
     let statement = decision::statement(fields)?;
-    let preview = service.fact_effect(&statement, &ReadOptions::default()).await?;
+    let preview = service.preview_fact(&statement, &ReadOptions::default()).await?;
     Ok(html! {
         (effect(&statement, &preview))
         @if viewer.may_decide() { (confirmation(fields)) }
     })
 }
 
-fn effect(statement: &FactStatement, preview: &FactEffectBody) -> Markup {
-    let PreviewBody { before, after, complete } = &preview.profiles;
+fn effect(statement: &FactStatement, preview: &PreviewBody) -> Markup {
+    let PreviewBody { before, after, complete, .. } = preview;
     let content = html! {
         @if !complete {
             p.notice.warn {

@@ -20,7 +20,7 @@ impl NodeAccess {
     }
 
     /// The session of a login. The service checks the scopes.
-    pub(crate) fn console_session(&self, login: &Login) -> Result<Session<NodeService>, Failure> {
+    pub(crate) fn console_session(&self, login: &Login) -> Result<Session, Failure> {
         if !self.is_ready() {
             return Err(Failure::new(ErrorCode::Unavailable, NOT_READY));
         }
@@ -45,7 +45,7 @@ impl NodeAccess {
         };
         // Staff see claims, marked as such. A token that demands proof still follows none.
         caller.proof = Some(false);
-        let service = NodeService::new(Arc::clone(&self.node), caller);
+        let service = Arc::new(NodeService::new(Arc::clone(&self.node), caller));
         Ok(Session { service, viewer })
     }
 

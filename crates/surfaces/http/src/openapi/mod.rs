@@ -1,7 +1,6 @@
 //! The OpenAPI document, generated from the same tables and annotations as the router.
 
 mod examples;
-mod later_members;
 mod responses;
 mod shapes;
 
@@ -74,7 +73,6 @@ pub(crate) fn document() -> OpenApi {
     tracking::document(&mut document);
     examples::add(&mut document);
     if let Some(components) = &mut document.components {
-        later_members::add(components);
         shapes::rewrite(&mut components.schemas);
     }
     secure(&mut document);

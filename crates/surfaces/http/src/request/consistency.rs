@@ -107,6 +107,18 @@ impl<T: DeserializeOwned + Send, S: Send + Sync> FromRequestParts<S> for ReadQue
     }
 }
 
+/// The parameters of the route in the query string of a read.
+pub(crate) fn own_parameters<T: DeserializeOwned>(query: &str) -> Result<T, Failure> {
+    let (_, own) = split(query);
+    extract::query(&own).map_err(also_common)
+}
+
+/// The guarantees that the query string of a read asks for.
+pub(crate) fn guarantee(query: &str) -> Result<ReadGuarantee, Failure> {
+    let (common, _) = split(query);
+    extract::query::<ReadParameters>(&common)?.read_at()
+}
+
 /// Adds the common parameters to the error about an unknown one, which lists those of the route.
 fn also_common(mut failure: Failure) -> Failure {
     if failure.message.contains("unknown field") {

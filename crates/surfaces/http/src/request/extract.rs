@@ -5,11 +5,13 @@
 
 use std::borrow::Cow;
 
+use acquaint_api::imports::ImportRun;
 use acquaint_api::{ErrorCode, ProfileKey, ProfileKeyError};
 use axum::extract::{FromRequestParts, Path};
 use axum::http::request::Parts;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Deserializer};
+use utoipa::PartialSchema;
+use utoipa::openapi::{RefOr, Schema};
 
 use crate::failure::Failure;
 
@@ -50,14 +52,71 @@ impl<S: Send + Sync> FromRequestParts<S> for Segment {
     type Rejection = Failure;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Failure> {
-        let Path(text) = Path::from_request_parts(parts, state).await.map_err(|_| {
-            Failure::new(
-                ErrorCode::InvalidKey,
-                "invalid path: the percent-encoded bytes are not UTF-8",
-            )
-        })?;
+        let Path(text) =
+            Path::from_request_parts(parts, state).await.map_err(|_| invalid_path())?;
         Ok(Self(text))
     }
+}
+
+/// The error for a path that cannot be decoded.
+pub(crate) fn invalid_path() -> Failure {
+    Failure::new(ErrorCode::InvalidKey, "invalid path: the percent-encoded bytes are not UTF-8")
+}
+
+/// The type of a variable segment of a path.
+pub(crate) trait FromSegment<'a>: Sized {
+    /// Parses the text of the segment with this name.
+    fn from_segment(name: &str, text: &'a str) -> Result<Self, Failure>;
+
+    /// Its schema in the OpenAPI document.
+    fn schema() -> RefOr<Schema> {
+        <String as PartialSchema>::schema()
+    }
+}
+
+impl<'a> FromSegment<'a> for &'a str {
+    fn from_segment(_name: &str, text: &'a str) -> Result<Self, Failure> {
+        Ok(text)
+    }
+}
+
+impl FromSegment<'_> for ImportRun {
+    fn from_segment(_name: &str, text: &str) -> Result<Self, Failure> {
+        import_run(text)
+    }
+}
+
+/// Implements [`FromSegment`] for numbers.
+macro_rules! numbers {
+    ($($number:ty),*) => {$(
+        impl FromSegment<'_> for $number {
+            fn from_segment(name: &str, text: &str) -> Result<Self, Failure> {
+                text.parse().map_err(|_| not_a_number(name, text))
+            }
+
+            fn schema() -> RefOr<Schema> {
+                <Self as PartialSchema>::schema()
+            }
+        }
+    )*};
+}
+
+numbers!(u32, u64);
+
+fn not_a_number(name: &str, text: &str) -> Failure {
+    let (subject, advice) = match name {
+        "node" => ("node id", "; GET /v1/cluster lists the nodes"),
+        "epoch" => ("epoch", "; GET /v1/identity/rules lists the epochs"),
+        name => (name, ""),
+    };
+    let message = format!("invalid {subject} `{text}`: expected a number{advice}");
+    Failure::new(ErrorCode::InvalidRequest, message)
+}
+
+/// Parses the id of the run of an import.
+pub(crate) fn import_run(text: &str) -> Result<ImportRun, Failure> {
+    let run = text.parse::<ImportRun>();
+    run.map_err(|error| Failure::new(ErrorCode::InvalidRequest, error.to_string()))
 }
 
 /// Parses a key.
@@ -85,19 +144,11 @@ pub(crate) fn key_of_query(text: &str) -> Result<ProfileKey, Failure> {
     })
 }
 
-/// Parses a boolean parameter: `verbose`, `verbose=true`, `verbose=1`, `verbose=false`,
-/// `verbose=0`.
-pub(crate) fn boolean<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
-    match String::deserialize(deserializer)?.as_str() {
-        "" | "1" | "true" => Ok(true),
-        "0" | "false" => Ok(false),
-        _ => Err(serde::de::Error::custom("expected `true` or `false`")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+
+    use serde::Deserialize;
 
     use super::*;
 

@@ -12,6 +12,7 @@ pub(crate) mod traces;
 
 pub(crate) use attempt::{AttemptHeaders, attempt};
 pub(crate) use consistency::{
-    Guarantees, NoParameters, PROOF, PURPOSE, ReadParameters, ReadQuery, respond,
+    Guarantees, NoParameters, PROOF, PURPOSE, ReadParameters, ReadQuery, guarantee, own_parameters,
+    respond,
 };
 pub(crate) use extract::{JsonBody, Parameters, Segment};

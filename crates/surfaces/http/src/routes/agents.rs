@@ -2,6 +2,8 @@
 //!
 //! The protocol describes itself, so the route is not in the OpenAPI document.
 
+use std::sync::Arc;
+
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
 use acquaint_node::Authorized;
@@ -47,7 +49,7 @@ pub(crate) async fn respond(
         return Ok((StatusCode::FORBIDDEN, challenge, Json(refusal)).into_response());
     }
     let request = Request::from_parts(head, body);
-    Ok(acquaint_mcp::respond(caller.service(), request).await.map(Body::from))
+    Ok(acquaint_mcp::respond(Arc::new(caller.service()), request).await.map(Body::from))
 }
 
 fn check_host(hosts: &[String], request: &Request) -> Result<(), Failure> {

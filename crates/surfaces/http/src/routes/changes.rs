@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use acquaint_api::changes::{ChangesBody, DerivedChangesBody, DerivedChangesQuery, DerivedCursor};
+use acquaint_api::changes::{ChangeCursor, ChangesBody, ChangesQuery};
 use acquaint_api::{ErrorBody, ErrorCode, TokenError};
 use acquaint_node::scopes::ChangesRead;
 use acquaint_node::{Authorized, ReadGuarantee};
@@ -46,8 +46,7 @@ pub(crate) struct ChangesParameters {
     #[serde(default)]
     wait: u64,
     /// The derived sections whose changes the page also names: `true`, or some of `segments`,
-    /// `computed` and `accounts`, separated by commas. The response is then a
-    /// `DerivedChangesBody`.
+    /// `computed` and `accounts`, separated by commas.
     derived: Option<String>,
 }
 
@@ -77,24 +76,19 @@ pub(crate) async fn read(
     // A stream that connects again sends the same URL as at first.
     let last = if is_stream { text("last-event-id") } else { None };
     let cursor = last.or(parameters.cursor.as_deref()).map(str::parse).transpose();
-    let cursor: Option<DerivedCursor> = cursor.map_err(|error| match error {
-        TokenError::Version(1) => Failure::new(
-            ErrorCode::CursorExpired,
-            "the cursor is one of /v1/identity/changes: get a new one with a request without one",
-        ),
-        error => Failure::new(ErrorCode::InvalidToken, format!("`cursor`: {error}")),
+    let cursor: Option<ChangeCursor> = cursor.map_err(|error: TokenError| {
+        Failure::new(ErrorCode::InvalidToken, format!("`cursor`: {error}"))
     })?;
     let ChangesParameters { limit, wait, derived, .. } = parameters;
-    let mut query = DerivedChangesQuery::default();
-    (query.cursor, query.limit) = (cursor, limit);
-    query.sections =
+    let derived =
         derived.as_deref().unwrap_or("false").parse().map_err(|error| {
             Failure::new(ErrorCode::InvalidRequest, format!("`derived`: {error}"))
         })?;
+    let mut query = ChangesQuery { derived, cursor, limit, ..ChangesQuery::default() };
     if !is_stream {
         let _place = (wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
         query.wait_seconds = wait;
-        let page = caller.derived_changes(&query, &at).await?;
+        let page = caller.changes(&query, &at).await?;
         if wait > 0 {
             check_unchanged(&app, &head, &caller)?;
         }
@@ -102,7 +96,7 @@ pub(crate) async fn read(
     }
     let place = app.begin_wait(caller.workspace.0)?;
     // The first page at once: its errors still have a status.
-    let first = caller.derived_changes(&query, &at).await?;
+    let first = caller.changes(&query, &at).await?;
     let events = place.hold(events(app, head, caller, query, first.outcome?).map(Ok));
     Ok((Guarantees(first.reached), Sse::new(events)).into_response())
 }
@@ -126,8 +120,8 @@ fn events(
     app: App,
     head: Parts,
     caller: Authorized<ChangesRead>,
-    query: DerivedChangesQuery,
-    first: DerivedChangesBody,
+    query: ChangesQuery,
+    first: ChangesBody,
 ) -> impl Stream<Item = Event> {
     let end = Instant::now() + STREAM_TIME_MAX;
     let state = (app, head, caller, query, Some(first));
@@ -136,12 +130,7 @@ fn events(
             Some(first) => first,
             None if caller.is_stopping() || Instant::now() > end => return None,
             // The client connects again and receives the error with its status.
-            None => caller
-                .derived_changes(&query, &ReadGuarantee::default())
-                .await
-                .ok()?
-                .outcome
-                .ok()?,
+            None => caller.changes(&query, &ReadGuarantee::default()).await.ok()?.outcome.ok()?,
         };
         check_unchanged(&app, &head, &caller).ok()?;
         let event = Event::default().id(page.cursor.to_string());

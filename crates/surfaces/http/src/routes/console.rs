@@ -2,7 +2,6 @@
 
 use acquaint_api::{ErrorCode, ServiceError};
 use acquaint_console::{Cost, FORM_BYTES_MAX, Session, UPLOAD_BYTES_MAX, Visit};
-use acquaint_node::NodeService;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -95,7 +94,7 @@ async fn respond(app: &App, request: Request) -> Result<Response, Failure> {
 }
 
 /// The session of a visit, and the permit that it holds until its response is made.
-fn admit(app: &App, visit: &Visit) -> Result<(Session<NodeService>, Box<dyn Send>), Failure> {
+fn admit(app: &App, visit: &Visit) -> Result<(Session, Box<dyn Send>), Failure> {
     let session = app.access.console_session(visit.login())?;
     let workspace = session.viewer.workspace;
     let permit: Box<dyn Send> = match visit.cost() {

@@ -64,6 +64,6 @@ pub(crate) async fn read(
     caller.key(&key)?;
     let ContextParameters { budget, topic, from, to, since, format } = parameters;
     let period = Period { from, to };
-    let query = ContextQuery { budget, topic, since, format, ..ContextQuery::default() };
-    Ok(respond(caller.context(&key, &query, &period, &at).await?, |body| known.json(&body)))
+    let query = ContextQuery { budget, topic, since, format, period, ..ContextQuery::default() };
+    Ok(respond(caller.context(&key, &query, &at).await?, |body| known.json(&body)))
 }

@@ -16,27 +16,17 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
-use serde::Deserialize;
 
 use crate::app::App;
 use crate::failure::Failure;
 use crate::request::exports::Place;
-use crate::request::{ReadParameters, ReadQuery, respond};
+use crate::request::{NoParameters, ReadParameters, ReadQuery, respond};
 
 /// The time between the error line and the end of the connection, in which the client receives the
 /// line.
 const ERROR_LINE_TIME: Duration = Duration::from_secs(1);
 
 const EXPORT_FILE: &str = "attachment; filename=\"export.ndjson\"";
-
-/// The parameters of an export.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct ExportParameters {
-    /// Released clients send it. It has no effect.
-    #[serde(rename = "safeguards")]
-    _safeguards: Option<bool>,
-}
 
 /// Export all profiles, interactions, operator facts and safeguards, one JSON object per line.
 #[utoipa::path(
@@ -53,7 +43,7 @@ pub(crate) struct ExportParameters {
 pub(crate) async fn export(
     caller: Authorized<Export>,
     State(app): State<App>,
-    ReadQuery { at, .. }: ReadQuery<ExportParameters>,
+    ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
     let chunks = caller.export(&at).await?;

@@ -1,14 +1,11 @@
 //! The profiles of many customers in one request.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::profiles::{
-    Assurance, ClaimedProfileBody, LookupAnswer, LookupBody, LookupRequest,
-};
+use acquaint_api::profiles::{LookupBody, LookupRequest};
 use acquaint_node::scopes::ProfilesRead;
-use acquaint_node::{Authorized, LookupOptions, Read, parsed};
+use acquaint_node::{Authorized, LookupOptions, Read};
 use axum::Json;
 use axum::response::Response;
-use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
 use crate::json_text::JsonText;
@@ -40,40 +37,6 @@ pub(crate) async fn lookup(
     if selection.is_plain() {
         return Ok(respond(profiles, JsonText));
     }
-    let selected = profiles
-        .outcome
-        .and_then(|json| Ok(assured(caller.selected(&json, &selection)?, parsed::body(&json)?)));
+    let selected = profiles.outcome.and_then(|json| caller.selected(&json, &selection));
     Ok(respond(Read { reached: profiles.reached, outcome: selected }, Json))
-}
-
-/// The answers of a batch lookup.
-#[derive(Serialize, Deserialize)]
-struct Answers<P> {
-    answers: Vec<P>,
-}
-
-/// The members of an answer that the released type of a profile lacks.
-#[derive(Deserialize)]
-struct Further {
-    profile: Option<Assurance>,
-}
-
-#[derive(Serialize)]
-struct Answer {
-    #[serde(flatten)]
-    rest: LookupAnswer,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    profile: Option<ClaimedProfileBody>,
-}
-
-/// Gives the selected profiles their times and links again.
-fn assured(selected: LookupBody, further: Answers<Further>) -> Answers<Answer> {
-    let answers = selected.answers.into_iter().zip(further.answers).map(|(mut rest, further)| {
-        let mut profile = rest.profile.take().map(ClaimedProfileBody::from);
-        if let Some((profile, assurance)) = profile.as_mut().zip(further.profile) {
-            profile.assurance = assurance;
-        }
-        Answer { rest, profile }
-    });
-    Answers { answers: answers.collect() }
 }

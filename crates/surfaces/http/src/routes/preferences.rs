@@ -1,8 +1,8 @@
 //! The preferences and consents of a customer, one by one.
 
 use acquaint_api::profiles::{
-    AssuredPreferences, ConsentPurposesBody, ConsentPurposesQuery, ConsentRequest,
-    PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
+    ConsentPurposesBody, ConsentPurposesQuery, ConsentRequest, PreferenceRequest, PreferencesBody,
+    StatedBody, StatementRequest,
 };
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
@@ -114,8 +114,8 @@ pub(crate) async fn read(
         if selection.is_plain() {
             return Ok(known.json_text(json));
         }
-        let mut selected: AssuredPreferences = caller.parsed(json)?;
-        selected.body.defaults = selection.apply(&mut selected.body.preferences);
+        let mut selected: PreferencesBody = caller.parsed(json)?;
+        selected.defaults = selection.apply(&mut selected.preferences);
         Ok(known.json(&selected))
     });
     Ok(respond(Read { reached, outcome: response }, |response| response))

@@ -1,7 +1,7 @@
 //! The profile of a customer.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::profiles::{IdentifiersBody, ProfileBody, TraitHistoryBody};
+use acquaint_api::profiles::{ProfileBody, TraitHistoryBody};
 use acquaint_node::scopes::ReadOne;
 use acquaint_node::{Authorized, LookupOptions};
 use axum::extract::Path;
@@ -11,7 +11,7 @@ use utoipa::IntoParams;
 
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract, respond};
+use crate::request::{ReadParameters, ReadQuery, Segment, respond};
 
 /// The parameters of a profile lookup.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -23,7 +23,7 @@ pub(crate) struct ProfileParameters {
     /// `computed.NAME` is one computed trait.
     fields: Option<String>,
     /// Whether to return the source and time of each trait.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     verbose: bool,
     /// The number of latest interactions to return, at most 100.
     #[serde(default)]
@@ -102,31 +102,4 @@ pub(crate) async fn trait_history(
 ) -> Result<Response, Failure> {
     let history = caller.trait_history(caller.key(&key)?, name, parameters.to.as_deref(), &at);
     Ok(respond(history.await?, |body| known.json_text(body)))
-}
-
-/// Get all identifiers of a customer.
-#[utoipa::path(
-    get,
-    path = "/v1/profiles/{key}/identifiers",
-    tag = "profiles",
-    params(
-        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
-        ReadParameters,
-    ),
-    responses(
-        (status = 200, description = "The identifiers, with an `ETag`.", body = IdentifiersBody),
-        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
-        (status = 404, description = "No customer has this key.", body = ErrorBody),
-        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn identifiers(
-    caller: Authorized<ReadOne>,
-    Segment(key): Segment,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-    known: IfNoneMatch,
-) -> Result<Response, Failure> {
-    let key = caller.key(&key)?;
-    let identifiers = caller.identifiers(key, &at).await?;
-    Ok(respond(identifiers, |body| known.json(&body)))
 }

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use crate::failure::Failure;
-use crate::request::{JsonBody, Parameters, ReadParameters, ReadQuery, extract, respond};
+use crate::request::{JsonBody, Parameters, ReadParameters, ReadQuery, respond};
 
 /// The parameters of a search.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -31,10 +31,10 @@ pub(crate) struct SearchParameters {
     /// traits.
     facets: Option<String>,
     /// Whether the last word is complete. By default, words that begin with it match, too.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     complete: bool,
     /// Whether to explain the score of each customer.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     explain: bool,
 }
 

@@ -1,28 +1,26 @@
-//! Segments, their members and their transitions.
+//! The members of a segment, also as CSV, and its transitions, for which a request can wait.
 
 use acquaint_api::experience::{
-    CatalogBody, MEMBERS_CSV_HEADER, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    SegmentBody, SegmentMemberBody, SegmentRequest, SegmentsBody, TransitionsBody,
+    MEMBERS_CSV_HEADER, MembersBody, MembersQuery, SegmentMemberBody, TransitionsBody,
     TransitionsQuery,
 };
 use acquaint_api::limits::MEMBERS_PAGE_MAX;
 use acquaint_api::{ErrorBody, ErrorCode};
-use acquaint_node::scopes::{Admin, Export, ProfilesRead};
+use acquaint_node::scopes::{Export, ProfilesRead};
 use acquaint_node::{Authorized, Error, Read, ReadGuarantee};
 use axum::Json;
 use axum::body::Body;
-use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::app::App;
-use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
 use crate::request::exports::Place;
-use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment, respond};
+use crate::request::{ReadParameters, ReadQuery, Segment, respond};
 
 /// The page of members to return.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -46,126 +44,6 @@ pub(crate) struct MembersParameters {
 enum Format {
     Json,
     Csv,
-}
-
-/// Get the segments with the numbers of their members.
-#[utoipa::path(
-    get,
-    path = "/v1/segments",
-    tag = "experience",
-    params(ReadParameters),
-    responses(
-        (status = 200, description = "The segments with the numbers of their members.", body = SegmentsBody),
-    ),
-)]
-pub(crate) async fn segments(
-    caller: Authorized<ProfilesRead>,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-) -> Result<Response, Failure> {
-    let body = caller.segments(&at).await?;
-    Ok(respond(body, Json))
-}
-
-/// Get a segment with the number of its members.
-#[utoipa::path(
-    get,
-    path = "/v1/segments/{name}",
-    tag = "experience",
-    params(("name" = String, Path, description = "The name of the segment."), ReadParameters),
-    responses(
-        (status = 200, description = "A segment with the number of its members.", body = SegmentBody),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 404, description = "The segment is unknown.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn segment(
-    caller: Authorized<ProfilesRead>,
-    Segment(name): Segment,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-) -> Result<Response, Failure> {
-    let body = caller.segment(&name, &at).await?;
-    Ok(respond(body, Json))
-}
-
-/// Create or replace a segment, which then covers all stored history.
-#[utoipa::path(
-    put,
-    path = "/v1/segments/{name}",
-    tag = "experience",
-    params(("name" = String, Path, description = "The name of the segment.")),
-    request_body = SegmentRequest,
-    responses(
-        (status = 200, description = "The stored result.", body = SegmentBody),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 409, description = "A node needs an upgrade.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn put_segment(
-    caller: Authorized<Admin>,
-    Segment(name): Segment,
-    JsonBody(request): JsonBody<SegmentRequest>,
-) -> Result<Json<SegmentBody>, Failure> {
-    Ok(Json(caller.put_segment(&name, &request).await?))
-}
-
-/// Delete a segment.
-#[utoipa::path(
-    delete,
-    path = "/v1/segments/{name}",
-    tag = "experience",
-    params(("name" = String, Path, description = "The name of the segment.")),
-    responses(
-        (status = 204, description = "The segment is deleted."),
-        (status = 400, description = "Another segment uses it.", body = ErrorBody),
-        (status = 404, description = "The segment is unknown.", body = ErrorBody),
-        (status = 409, description = "A node needs an upgrade.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn delete_segment(
-    caller: Authorized<Admin>,
-    Segment(name): Segment,
-) -> Result<StatusCode, Failure> {
-    caller.delete_segment(&name).await?;
-    Ok(StatusCode::NO_CONTENT)
-}
-
-/// Get the names and values that a condition can compare, counted in a sample of customers.
-#[utoipa::path(
-    get,
-    path = "/v1/catalog",
-    tag = "experience",
-    params(ReadParameters),
-    responses(
-        (status = 200, description = "The names and their values.", body = CatalogBody),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn catalog(
-    caller: Authorized<ProfilesRead>,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-) -> Result<Response, Failure> {
-    Ok(respond(caller.catalog(&at).await?, Json))
-}
-
-/// Get the size of an unsaved segment, and up to 20 members.
-#[utoipa::path(
-    post,
-    path = "/v1/segments/preview",
-    tag = "experience",
-    params(ReadParameters),
-    request_body = SegmentRequest,
-    responses(
-        (status = 200, description = "The size of an unsaved segment, and up to 20 members.", body = MembersBody),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn preview_segment(
-    caller: Authorized<ProfilesRead>,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-    JsonBody(request): JsonBody<SegmentRequest>,
-) -> Result<Response, Failure> {
-    let body = caller.preview_segment(&request, &at).await?;
-    Ok(respond(body, Json))
 }
 
 /// Get a page of the members of a segment who have its consent, or the whole list as CSV.
@@ -256,55 +134,6 @@ fn file(
         [(header::CONTENT_TYPE, "text/csv; charset=utf-8"), (header::CONTENT_DISPOSITION, &file)];
     Ok((headers, Body::from_stream(place.hold(stream::iter([Ok(start)]).chain(rest))))
         .into_response())
-}
-
-/// Get the measured facts about the members of a segment.
-#[utoipa::path(
-    get,
-    path = "/v1/segments/{name}/persona",
-    tag = "experience",
-    params(("name" = String, Path, description = "The name of the segment."), ReadParameters),
-    responses(
-        (status = 200, description = "The measured facts about the members of a segment.", body = PersonaBody),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 404, description = "The segment is unknown.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn persona(
-    caller: Authorized<ProfilesRead>,
-    Segment(name): Segment,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-) -> Result<Response, Failure> {
-    let body = caller.persona(&name, &at).await?;
-    Ok(respond(body, Json))
-}
-
-/// Get the conditions that decide whether a customer is in a segment.
-#[utoipa::path(
-    get,
-    path = "/v1/profiles/{key}/segments/{name}/explain",
-    tag = "experience",
-    params(
-        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
-        ("name" = String, Path, description = "The name of the segment."),
-        ReadParameters,
-    ),
-    responses(
-        (status = 200, description = "The conditions that decide whether a customer is in a segment.", body = MembershipBody),
-        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
-        (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 404, description = "The customer or the segment is unknown.", body = ErrorBody),
-        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
-    ),
-)]
-pub(crate) async fn explain_membership(
-    caller: Authorized<ProfilesRead>,
-    Path((key, name)): Path<(String, String)>,
-    ReadQuery { at, .. }: ReadQuery<NoParameters>,
-    known: IfNoneMatch,
-) -> Result<Response, Failure> {
-    let body = caller.explain_membership(&key, &name, &at).await?;
-    Ok(respond(body, |body| known.json(&body)))
 }
 
 /// Get a page of the entries into segments and the exits from them.

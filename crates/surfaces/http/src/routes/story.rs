@@ -1,9 +1,9 @@
 //! The orders, matters and conversations of a customer.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery};
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_node::scopes::ReadOne;
-use acquaint_node::{Authorized, StoryOptions, StoryPart};
+use acquaint_node::{Authorized, StoryPart};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -11,7 +11,7 @@ use utoipa::IntoParams;
 use super::timeline::page_token;
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
+use crate::request::{ReadParameters, ReadQuery, Segment, respond};
 
 /// The parameters of a page of a story.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -28,7 +28,7 @@ pub(crate) struct StoryParameters {
     /// Only entries that began until the end of this day, or before this time.
     to: Option<String>,
     /// Whether to count and sum the entries of all pages.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     tally: bool,
     /// The page size, 1 to 200; by default 50.
     limit: Option<usize>,
@@ -126,8 +126,8 @@ async fn page(
 ) -> Result<Response, Failure> {
     let key = caller.key(key)?;
     let StoryParameters { id, state, from, to, tally, limit, page } = parameters;
-    let query = StoryQuery { id, state, limit, page: page_token(page)?, ..StoryQuery::default() };
-    let options = StoryOptions { query, period: Period { from, to }, tally };
-    let page = caller.story_page(key, part, options, &at).await?;
+    let page = page_token(page)?;
+    let query = StoryQuery { id, state, from, to, tally, limit, page, ..StoryQuery::default() };
+    let page = caller.story_page(key, part, query, &at).await?;
     Ok(respond(page, |json| known.json_text(json)))
 }

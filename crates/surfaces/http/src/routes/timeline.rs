@@ -1,6 +1,6 @@
 //! The interactions of a customer.
 
-use acquaint_api::profiles::{RecallQuery, TimelinePage, TimelineQuery};
+use acquaint_api::profiles::{TimelinePage, TimelineQuery};
 use acquaint_api::{ErrorBody, ErrorCode, PageToken, TokenError};
 use acquaint_node::scopes::ReadOne;
 use acquaint_node::{Authorized, RecallOptions, TimelineOptions};
@@ -10,7 +10,7 @@ use utoipa::IntoParams;
 
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
+use crate::request::{ReadParameters, ReadQuery, Segment, respond};
 
 /// The parameters of a timeline page.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -21,11 +21,11 @@ pub(crate) struct TimelineParameters {
     /// `|` separates several wordings.
     q: Option<String>,
     /// Whether to return the traits that the interactions changed. A search always has them.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     changes: bool,
     /// Whether the first page counts and sums all matches. It implies `changes`. In a search, the
     /// hits with all words of a wording then come first, and `q=*` matches everything.
-    #[serde(default, deserialize_with = "extract::boolean")]
+    #[serde(default, deserialize_with = "acquaint_api::operations::boolean")]
     tally: bool,
     /// Only interactions of this channel.
     channel: Option<String>,
@@ -69,11 +69,21 @@ pub(crate) async fn timeline(
     let TimelineParameters { q, changes, tally, channel, event, from, to, limit, page } =
         parameters;
     let page = page_token(page)?;
-    let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
+    let query = TimelineQuery {
+        q,
+        changes,
+        tally,
+        channel,
+        event,
+        from,
+        to,
+        limit,
+        page,
+        at: Default::default(),
+    };
     let query = caller.with_instants(query)?;
-    let page = if changes || tally || q.as_ref().is_some_and(|q| !q.trim().is_empty()) {
-        let options = RecallOptions::new(&RecallQuery { q, timeline: query }, tally)?;
-        caller.recall(key, options, &at).await?
+    let page = if query.is_recall() {
+        caller.recall(key, RecallOptions::new(&query)?, &at).await?
     } else {
         caller.timeline_json(key, TimelineOptions::try_from(&query)?, &at).await?
     };

@@ -11,7 +11,7 @@ use axum::http::Request;
 use serde_json::{Value, json};
 
 use crate::disclosure::track;
-use crate::document::ROUTES;
+use crate::document::routes;
 use crate::statements::{PUBLIC, ago};
 use crate::tools::request;
 use crate::{Answer, BASIC, KEYS, READER, Surface, TOKEN};
@@ -106,8 +106,10 @@ async fn only_the_listed_routes_are_open_and_only_for_its_customer() {
     let [ada, bob] =
         ["ada", "bob"].map(|user| format!("/v1/profiles/user_id:{user}?interactions=50"));
     let (own_id, before) = (surface.get(&ada).await.json()["id"].take(), surface.get(&bob).await);
-    assert!(LISTED.iter().all(|route| ROUTES.contains(route)));
-    for route in ROUTES.iter().chain(&UNDOCUMENTED) {
+    let routes = routes();
+    let routes = Vec::from_iter(routes.iter().map(String::as_str));
+    assert!(LISTED.iter().all(|route| routes.contains(route)));
+    for route in routes.iter().chain(&UNDOCUMENTED) {
         if *route == OF_WORKSPACE {
             assert_eq!(ask(&surface, &token, route, "").await.status, 200);
             continue;

@@ -64,8 +64,9 @@ async fn a_preview_equals_the_effect_of_its_fact() {
     let surface = with_sample().await;
     let service = over_http(&surface, "token-of-all-scopes").await;
     let few = ReviewQuery { limit: Some(4), ..ReviewQuery::default() };
+    let at = ReadOptions::default();
     let mut statements = Vec::new();
-    for candidate in service.merge_candidates(&few).await.unwrap().candidates {
+    for candidate in service.merge_candidates(&few, &at).await.unwrap().candidates {
         let (a, b) = (candidate.refusal.a, candidate.refusal.b);
         statements.extend([
             FactStatement::MustLink { a: a.clone(), b: b.clone() },
@@ -76,7 +77,7 @@ async fn a_preview_equals_the_effect_of_its_fact() {
     }
     let (mut before, mut changes) = (partition(&surface).await, 0);
     for statement in statements {
-        let preview = service.preview_fact(&statement, &few.at).await.unwrap();
+        let preview = service.preview_fact(&statement, &at).await.unwrap();
         assert!(preview.complete, "{statement:?}");
         assert_present(&service, &preview.before).await;
         let fact = FactRequest { statement, author: "test".into(), reason: "test".into() };
@@ -98,7 +99,7 @@ async fn a_preview_equals_the_effect_of_its_fact() {
     }
     assert!(changes > 10, "{changes}");
     let everything = FactStatement::Revoke { source: "everything".into() };
-    match Service::preview_fact(&service, &everything, &few.at).await {
+    match Service::preview_fact(&service, &everything, &at).await {
         Ok(preview) => assert!(!preview.complete),
         Err(error) => assert_eq!(error.code(), ErrorCode::TooLarge),
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{ChangesQuery, NewWebhookBody};
-use acquaint_api::cluster::{AdmitBody, QuotasBody};
+use acquaint_api::cluster::{AdmitBody, QuotasBody, TransferBody};
 use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::privacy::PolicyRequest;
 use acquaint_api::profiles::{
@@ -46,7 +46,7 @@ async fn lines(stream: Result<NdjsonStream, ServiceError>) -> Result<String, Ser
 }
 
 /// Calls every kind of use case, with valid and invalid requests.
-async fn answers(service: &impl Service) -> Vec<String> {
+async fn answers(service: &dyn Service) -> Vec<String> {
     let at = ReadOptions::default();
     let profile = ProfileQuery {
         fields: vec!["traits".to_owned()],
@@ -88,13 +88,17 @@ async fn answers(service: &impl Service) -> Vec<String> {
         text(service.graph("user_id:u-1", &at).await),
         text(service.explain("user_id:u-1", "phone:+14155552671", &at).await),
         text(sources),
-        text(service.facts().await),
+        text(service.facts(&at).await),
         text(service.state_fact(&fact).await),
         text(service.undo_fact("nothing").await),
         text(service.changes(&ChangesQuery::default()).await.map(|page| page.changes)),
         text(service.changes(&ChangesQuery { limit: Some(0), ..ChangesQuery::default() }).await),
         text(service.webhooks().await),
-        text(service.create_webhook(&NewWebhookBody { url: "shop".to_owned() }).await),
+        text(
+            service
+                .create_webhook(&NewWebhookBody { url: "shop".to_owned(), segments: Vec::new() })
+                .await,
+        ),
         text(service.rotate_webhook("x", &RotateKeyBody { overlap_seconds: 0 }).await),
         text(service.replay_webhook("x").await),
         text(service.webhook_deliveries("x").await),
@@ -112,7 +116,7 @@ async fn answers(service: &impl Service) -> Vec<String> {
         text(lines(service.audit(&later).await).await),
         text(service.admit_node(&address).await),
         text(service.promote_node(9).await),
-        text(service.transfer_leader("registry", 9).await),
+        text(service.transfer_leader("registry", &TransferBody { to: 9 }).await),
         text(service.set_quotas("shop", &QuotasBody::default()).await),
         text(service.set_quotas("nobody", &QuotasBody::default()).await),
         text(service.workspaces().await.map(|body| body.workspaces.len())),

@@ -24,8 +24,8 @@ pub(super) struct Find {
     limit: Option<usize>,
 }
 
-pub(super) async fn find<S: Service>(
-    service: &S,
+pub(super) async fn find(
+    service: &dyn Service,
     Find { query, limit }: Find,
 ) -> Result<Answer, ToolError> {
     let limit = Some(limit.unwrap_or(FOUND.0).clamp(1, FOUND.1));

@@ -66,7 +66,7 @@ pub(crate) fn all() -> &'static [Tool] {
 }
 
 /// The tools that the caller of a service is offered.
-pub(crate) fn offered(service: &impl Service) -> &'static [Tool] {
+pub(crate) fn offered(service: &dyn Service) -> &'static [Tool] {
     if service.is_for_one_customer() { &OWN_TOOLS } else { all() }
 }
 
@@ -105,8 +105,8 @@ fn complete_key(key: &mut String) {
 }
 
 /// Calls a tool.
-pub(crate) async fn call<S: Service>(
-    service: &S,
+pub(crate) async fn call(
+    service: &dyn Service,
     name: &str,
     mut arguments: JsonObject,
     now: Timestamp,
@@ -143,8 +143,8 @@ pub(crate) async fn call<S: Service>(
 }
 
 /// The context of a customer as text.
-pub(crate) async fn card<S: Service>(
-    service: &S,
+pub(crate) async fn card(
+    service: &dyn Service,
     key: &str,
     now: Timestamp,
 ) -> Result<String, ServiceError> {
@@ -167,8 +167,8 @@ fn text(context: &ContextBody) -> String {
     ambiguity("Several customers share this identifier.", list, context.question.as_deref())
 }
 
-/// A list of customers with the question that tells them apart. An earlier node quotes their traits
-/// in it, so it is inside the fence.
+/// A list of customers with the question that tells them apart. The question can name their
+/// traits, so it is inside the fence.
 fn ambiguity(summary: &str, mut list: String, question: Option<&str>) -> String {
     let advice = match question {
         Some(question) => {

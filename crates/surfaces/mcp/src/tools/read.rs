@@ -26,13 +26,14 @@ pub(super) struct Context {
     budget: Option<usize>,
 }
 
-pub(super) async fn context<S: Service>(
-    service: &S,
+pub(super) async fn context(
+    service: &dyn Service,
     Context { customer, topic, from, to, budget }: Context,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
-    let query = ContextQuery { budget, topic, ..ContextQuery::default() };
-    read(service, &customer, &query, &Period { from, to }, now).await
+    let query =
+        ContextQuery { budget, topic, period: Period { from, to }, ..ContextQuery::default() };
+    read(service, &customer, &query, now).await
 }
 
 /// The arguments of `what_changed`.
@@ -43,24 +44,22 @@ pub(super) struct Changes {
     since: String,
 }
 
-pub(super) async fn changes<S: Service>(
-    service: &S,
+pub(super) async fn changes(
+    service: &dyn Service,
     Changes { customer, since }: Changes,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
     let query = ContextQuery { since: Some(since), ..ContextQuery::default() };
-    read(service, &customer, &query, &Period::default(), now).await
+    read(service, &customer, &query, now).await
 }
 
-async fn read<S: Service>(
-    service: &S,
+async fn read(
+    service: &dyn Service,
     customer: &str,
     query: &ContextQuery,
-    period: &Period,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
-    let context =
-        acquaint_context::context_with_period(service, customer, query, period, now).await?;
+    let context = acquaint_context::context(service, customer, query, now).await?;
     Ok(Answer { text: text(&context), structured: json!(context) })
 }
 
@@ -72,8 +71,8 @@ pub(super) struct Explain {
     b: String,
 }
 
-pub(super) async fn explain<S: Service>(
-    service: &S,
+pub(super) async fn explain(
+    service: &dyn Service,
     Explain { a, b }: Explain,
 ) -> Result<Answer, ToolError> {
     let explained = service.explain(&a, &b, &ReadOptions::default()).await?;

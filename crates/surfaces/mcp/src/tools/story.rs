@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use acquaint_api::story::{Period, StoryQuery, Tallied};
-use acquaint_api::{ErrorCode, Service, ServiceError};
+use acquaint_api::story::StoryQuery;
+use acquaint_api::{Service, ServiceError};
 use acquaint_context::{Calendar, Outline, StoryPage, claims_text, fence, tally_text};
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -24,42 +24,28 @@ pub(super) enum Shown {
 
 /// A page of a part of the story. Interactions are none.
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     key: &str,
     shown: Shown,
-    (query, period): (&StoryQuery, &Period),
+    query: &StoryQuery,
     now: Timestamp,
 ) -> Result<Option<Answer>, ServiceError> {
-    // A node of an earlier release has the page without a period and a tally.
-    let is_earlier =
-        |error: &ServiceError| error.code() == ErrorCode::InvalidRequest && period.is_unbounded();
-    macro_rules! read {
-        ($tallied:ident, $plain:ident) => {{
-            let found = match service.$tallied(key, query, period).await {
-                Err(error) if is_earlier(&error) => service.$plain(key, query).await?.into(),
-                found => found?,
-            };
-            Some(answer(found, now))
-        }};
-    }
     Ok(match shown {
         Shown::Interactions => None,
-        Shown::Orders => read!(tallied_orders, orders),
-        Shown::Matters => read!(tallied_matters, matters),
-        Shown::Conversations => read!(tallied_conversations, conversations),
+        Shown::Orders => Some(answer(StoryPage::from(service.orders(key, query).await?), now)),
+        Shown::Matters => Some(answer(StoryPage::from(service.matters(key, query).await?), now)),
+        Shown::Conversations => {
+            Some(answer(StoryPage::from(service.conversations(key, query).await?), now))
+        }
     })
 }
 
-fn answer<Page, Entry: Outline>(found: Tallied<Page>, now: Timestamp) -> Answer
-where
-    StoryPage<Entry>: From<Page>,
-{
-    let calendar = Calendar::new(now, found.time_zone.as_deref());
-    let page = StoryPage::from(found.page);
+fn answer<Entry: Outline>(page: StoryPage<Entry>, now: Timestamp) -> Answer {
+    let calendar = Calendar::new(now, page.time_zone.as_deref());
     let mut text =
         fence(&page.entries.iter().map(|one| one.outline_in(&calendar)).collect::<String>());
     let _ = writeln!(text, "{} of {} {}.", page.entries.len(), page.total, page.part);
-    if let Some(tally) = &found.tally {
+    if let Some(tally) = &page.tally {
         // The tally of a story has no name that a customer could choose.
         let _ = writeln!(text, "In all pages: {}.", tally_text(tally));
     }

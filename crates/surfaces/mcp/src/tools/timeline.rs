@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use acquaint_api::profiles::{InteractionBody, RecallQuery, TimelinePage};
-use acquaint_api::story::{Period, StoryQuery, Tallied};
-use acquaint_api::{ErrorCode, Service, ServiceError, TimelineQuery};
+use acquaint_api::profiles::{InteractionBody, TimelinePage};
+use acquaint_api::story::StoryQuery;
+use acquaint_api::{Service, TimelineQuery};
 use acquaint_context::{
-    Calendar, change_text, claims_text, clean, fence, hits_text, tallied_timeline, tally_text,
-    whole_orders_text,
+    Calendar, change_text, claims_text, clean, fence, hits_text, tally_text, whole_orders_text,
 };
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -41,8 +40,8 @@ pub(super) struct Timeline {
     page: Option<String>,
 }
 
-pub(super) async fn page<S: Service>(
-    service: &S,
+pub(super) async fn page(
+    service: &dyn Service,
     arguments: Timeline,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
@@ -60,34 +59,19 @@ pub(super) async fn page<S: Service>(
             `state` need `show` with orders, matters or conversations";
         return Err(ToolError::Arguments(message.into()));
     }
-    let query = StoryQuery { id, state, limit, page, ..StoryQuery::default() };
-    let period = Period { from, to };
-    if let Some(answer) = story::page(service, &customer, show, (&query, &period), now).await? {
+    let query = StoryQuery { id, state, from, to, tally: true, limit, page, ..Default::default() };
+    if let Some(answer) = story::page(service, &customer, show, &query, now).await? {
         return Ok(answer);
     }
-    let Period { from, to } = period;
-    let timeline = TimelineQuery { channel, event, from, to, limit, page, ..Default::default() };
-    let query = RecallQuery { q: q.filter(|q| !q.trim().is_empty()), timeline };
-    Ok(answer(&read(service, &customer, &query).await?, query.q.is_some(), now))
-}
-
-async fn read<S: Service>(
-    service: &S,
-    customer: &str,
-    query: &RecallQuery,
-) -> Result<Tallied<TimelinePage>, ServiceError> {
-    match tallied_timeline(service, customer, query).await {
-        // A node of an earlier release has the page without its changes.
-        Err(error) if query.q.is_none() && error.code() == ErrorCode::InvalidRequest => {
-            service.timeline(customer, &query.timeline).await.map(Tallied::from)
-        }
-        page => page,
-    }
+    let StoryQuery { from, to, tally, .. } = query;
+    let query =
+        TimelineQuery { q, tally, channel, event, from, to, limit, page, ..Default::default() };
+    Ok(answer(&service.timeline(&customer, &query).await?, query.question().is_some(), now))
 }
 
 /// The line with the count and the sums of all pages.
-fn headline(found: &Tallied<TimelinePage>) -> Option<String> {
-    let (tally, page) = (found.tally.as_ref()?, &found.page);
+fn headline(page: &TimelinePage) -> Option<String> {
+    let tally = page.tally.as_ref()?;
     let shown = BTreeSet::from_iter(&tally.of_hits).len();
     let partial = page.hits.len().saturating_sub(tally.of_hits.len());
     let mut text = match tally.count {
@@ -104,8 +88,8 @@ fn headline(found: &Tallied<TimelinePage>) -> Option<String> {
     Some(text + "\n")
 }
 
-fn answer(found: &Tallied<TimelinePage>, is_search: bool, now: Timestamp) -> Answer {
-    let (page, calendar) = (&found.page, &Calendar::new(now, found.time_zone.as_deref()));
+fn answer(page: &TimelinePage, is_search: bool, now: Timestamp) -> Answer {
+    let calendar = &Calendar::new(now, page.time_zone.as_deref());
     let mut list = hits_text(&page.hits, calendar);
     if is_search {
         for change in page.changes.iter().filter(|change| change.before.is_some()) {
@@ -115,10 +99,10 @@ fn answer(found: &Tallied<TimelinePage>, is_search: bool, now: Timestamp) -> Ans
     } else {
         list.extend(page.interactions.iter().map(|one| line(one, page, calendar)));
     }
-    let mut text = fence(&(headline(found).unwrap_or_default() + &list));
+    let mut text = fence(&(headline(page).unwrap_or_default() + &list));
     let _ = writeln!(text, "Today is {}. Times are in this zone.", calendar.today());
     let mut structured = json!({"id": page.id});
-    if let Some(tally) = &found.tally {
+    if let Some(tally) = &page.tally {
         structured["total"] = tally.count.into();
     }
     if is_search && list.is_empty() {

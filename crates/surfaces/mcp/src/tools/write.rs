@@ -36,8 +36,8 @@ pub(super) struct Preference {
     create: bool,
 }
 
-pub(super) async fn preference<S: Service>(
-    service: &S,
+pub(super) async fn preference(
+    service: &dyn Service,
     Preference { customer, topic, value, scope, several, stated, create }: Preference,
 ) -> Result<Answer, ToolError> {
     let request =
@@ -76,8 +76,8 @@ pub(super) fn limit_to_own_words(tool: &mut Tool) -> Option<()> {
     Some(())
 }
 
-pub(super) async fn interaction<S: Service>(
-    service: &S,
+pub(super) async fn interaction(
+    service: &dyn Service,
     Interaction { customer, event, channel, text, id, due, sentiment, create }: Interaction,
 ) -> Result<Answer, ToolError> {
     if is_same_name(&event, "Consent Updated") {
@@ -106,8 +106,8 @@ pub(super) struct OptOut {
     create: bool,
 }
 
-pub(super) async fn opt_out<S: Service>(
-    service: &S,
+pub(super) async fn opt_out(
+    service: &dyn Service,
     OptOut { customer, purpose, create }: OptOut,
 ) -> Result<Answer, ToolError> {
     let refusal = typed_consent_statement(service, &customer, &purpose, false).await?;

@@ -49,8 +49,7 @@ impl Population {
         Some(Self {
             profiles: usize::try_from(number("profiles")?).ok()?,
             talkers: usize::try_from(number("talkers")?).ok()?,
-            // An earlier program wrote no such trait.
-            regulars: usize::try_from(number("regulars").unwrap_or(0)).ok()?,
+            regulars: usize::try_from(number("regulars")?).ok()?,
             seed: number("seed")?,
         })
     }
@@ -80,9 +79,7 @@ mod tests {
         let profile = json!({ "id": "pf_x", "traits": message["traits"] });
         let read = Population::read(profile.to_string().as_bytes());
         assert_eq!(read, Some(population));
-        let earlier = Population::read(br#"{"traits":{"profiles":5,"talkers":0,"seed":1}}"#);
-        assert_eq!(earlier, Some(Population { profiles: 5, ..Population::EMPTY }));
-        for bad in ["", "{}", r#"{"traits":{"profiles":-1,"talkers":1,"seed":1}}"#] {
+        for bad in ["", "{}", r#"{"traits":{"profiles":-1,"talkers":1,"regulars":1,"seed":1}}"#] {
             assert_eq!(Population::read(bad.as_bytes()), None, "{bad}");
         }
     }

@@ -12,7 +12,7 @@ const MESSAGES_MAX: usize = 200;
 
 impl File {
     /// Compares the guesses with the workspace, which can add questions and warnings.
-    pub async fn check(&mut self, service: &impl Service) -> Result<(), Error> {
+    pub async fn check(&mut self, service: &dyn Service) -> Result<(), Error> {
         if self.questions().is_empty() {
             self.check_logins(service).await?;
             self.check_purposes(service).await?;
@@ -24,7 +24,7 @@ impl File {
     }
 
     /// Adds a question if the guessed logins are those of other people.
-    async fn check_logins(&mut self, service: &impl Service) -> Result<(), Error> {
+    async fn check_logins(&mut self, service: &dyn Service) -> Result<(), Error> {
         let Some(column) = self.proposal.as_ref().and_then(|one| one.login.clone()) else {
             return Ok(());
         };

@@ -161,7 +161,7 @@ impl People {
         }
     }
 
-    pub(super) async fn compare(&self, service: &impl Service) -> Result<Comparison, ServiceError> {
+    pub(super) async fn compare(&self, service: &dyn Service) -> Result<Comparison, ServiceError> {
         let (mut comparison, present) = (Comparison::default(), Vec::from_iter(self.present()));
         let widest = present.iter().map(|person| person.keys.len()).max().unwrap_or(1);
         for page in present.chunks(LOOKUP_KEYS_MAX / widest) {

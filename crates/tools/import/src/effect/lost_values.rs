@@ -38,7 +38,7 @@ struct Row {
 
 impl LostValues {
     /// Looks up the customers of duplicates. A failure does not stop the import.
-    pub(crate) async fn compare(&mut self, service: &impl Service, duplicates: Vec<&Entry>) {
+    pub(crate) async fn compare(&mut self, service: &dyn Service, duplicates: Vec<&Entry>) {
         if self.obstacle.is_some() {
             return;
         }

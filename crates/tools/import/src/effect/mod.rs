@@ -18,7 +18,7 @@ use serde_json::Value;
 use self::customers::People;
 pub use self::customers::{Comparison, Customers};
 pub use self::lost_values::LostValues;
-use self::money::Ledger;
+use self::money::OrderTally;
 pub use self::money::Totals;
 use crate::error::Error;
 use crate::mapping::steps::chats;
@@ -64,7 +64,7 @@ pub struct Consents {
 
 impl Effect {
     /// Looks the customers up, and counts those that are new, changed and joined.
-    pub async fn compare(&mut self, service: &impl Service) -> Result<(), ServiceError> {
+    pub async fn compare(&mut self, service: &dyn Service) -> Result<(), ServiceError> {
         self.customers.stored = Some(self.people.compare(service).await?);
         Ok(())
     }
@@ -74,7 +74,7 @@ impl Effect {
 #[derive(Default)]
 pub(crate) struct Tally {
     effect: Effect,
-    ledger: Ledger,
+    ledger: OrderTally,
     times: Option<[Timestamp; 2]>,
 }
 

@@ -38,14 +38,14 @@ fn as_text<S: Serializer>(money: &Money, serializer: S) -> Result<S::Ok, S::Erro
 
 /// The orders so far.
 #[derive(Default)]
-pub(super) struct Ledger {
+pub(super) struct OrderTally {
     /// By customer and by the hash of the order's id.
     open: HashMap<(Identifier, u64), Vec<OrderEntry>>,
     open_steps: usize,
     totals: BTreeMap<String, Totals>,
 }
 
-impl Ledger {
+impl OrderTally {
     pub(super) fn add(
         &mut self,
         customer: &Identifier,

@@ -16,7 +16,7 @@ const NEWSLETTER: &str = "newsletter";
 
 impl File {
     /// Adds a question for each unknown purpose. Without a proposal, the first one is an error.
-    pub(super) async fn check_purposes(&mut self, service: &impl Service) -> Result<(), Error> {
+    pub(super) async fn check_purposes(&mut self, service: &dyn Service) -> Result<(), Error> {
         let mut named = self.lines.purposes();
         // The name is built in, but the mails of the workspace may need another consent.
         if named.iter().any(|(_, purpose)| same_purpose(purpose, NEWSLETTER))
@@ -67,7 +67,7 @@ impl File {
 }
 
 /// Whether the node finds a customer who has granted the purpose.
-async fn is_granted(service: &impl Service, purpose: &str) -> bool {
+async fn is_granted(service: &dyn Service, purpose: &str) -> bool {
     let when = Some(serde_json::json!({"consent": purpose, "is": true}));
     let request = SegmentRequest { when, ..SegmentRequest::default() };
     let members = service.preview_segment(&request, &ReadOptions::default()).await;

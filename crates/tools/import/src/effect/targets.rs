@@ -35,7 +35,7 @@ struct Better<'a> {
 }
 
 /// Adds a question or a warning if another target would find more customers.
-pub(super) async fn compare(proposal: &mut Proposal, service: &impl Service, warnings: &Warnings) {
+pub(super) async fn compare(proposal: &mut Proposal, service: &dyn Service, warnings: &Warnings) {
     // Other questions come first, unless the lookups help to choose the identifier.
     if proposal.ids.is_empty() || !proposal.questions.is_empty() && !proposal.lacks_identifier {
         return;
@@ -54,7 +54,7 @@ pub(super) async fn compare(proposal: &mut Proposal, service: &impl Service, war
 async fn advise(
     proposal: &mut Proposal,
     ids: &[IdColumn],
-    service: &impl Service,
+    service: &dyn Service,
     warnings: &Warnings,
 ) -> Result<(), ServiceError> {
     let (mut better, mut targets) = (Vec::new(), None);
@@ -144,7 +144,7 @@ fn noun(target: &str) -> String {
 async fn count(
     column: &IdColumn,
     target: &str,
-    service: &impl Service,
+    service: &dyn Service,
 ) -> Result<usize, ServiceError> {
     let key = |id: &str| match target.strip_prefix("vendor.") {
         Some(system) => Some(format!("{}:{}", Namespaces::VENDOR_ID, vendor_id(system, id)?)),
@@ -169,7 +169,7 @@ async fn count(
 
 async fn identifiers_of(
     keys: Vec<String>,
-    service: &impl Service,
+    service: &dyn Service,
 ) -> Result<Vec<Option<ProfileBody>>, ServiceError> {
     if keys.is_empty() {
         return Ok(Vec::new());
@@ -179,13 +179,13 @@ async fn identifiers_of(
     Ok(service.profiles(&request).await?.answers.into_iter().map(|one| one.profile).collect())
 }
 
-async fn members(when: Value, service: &impl Service) -> Option<MembersBody> {
+async fn members(when: Value, service: &dyn Service) -> Option<MembersBody> {
     let request = SegmentRequest { when: Some(when), ..SegmentRequest::default() };
     service.preview_segment(&request, &ReadOptions::default()).await.ok()
 }
 
 /// The login, the systems of known exports, and those of a few stored customers.
-async fn stored_targets(service: &impl Service) -> BTreeSet<String> {
+async fn stored_targets(service: &dyn Service) -> BTreeSet<String> {
     let some = members(json!({"identifier": Namespaces::VENDOR_ID, "exists": true}), service).await;
     let keys = some.into_iter().flat_map(|body| body.members).map(|one| one.id).collect();
     let profiles = identifiers_of(keys, service).await.unwrap_or_default();
@@ -197,7 +197,7 @@ async fn stored_targets(service: &impl Service) -> BTreeSet<String> {
 }
 
 /// Warns if stored customers have the ids as a trait, which no row can find.
-async fn name_equal_trait(column: &IdColumn, service: &impl Service, warnings: &Warnings) {
+async fn name_equal_trait(column: &IdColumn, service: &dyn Service, warnings: &Warnings) {
     let Ok(catalog) = service.catalog(&ReadOptions::default()).await else { return };
     let is_id = |name: &str| {
         let is_of_account = WORDS.patterns.account_id.is_in(name);

@@ -77,7 +77,9 @@ impl Exported {
         let Found { profiles, facts } = std::mem::take(&mut *self.found());
         let mut restored = Restored { profiles, facts: 0 };
         for (number, fact) in &facts {
-            let Err(source) = with_retries(retries_max, || client.restore_fact(fact)).await else {
+            let Err(source) =
+                with_retries(retries_max, || client.restore_fact(&fact.id, fact)).await
+            else {
                 restored.facts += 1;
                 continue;
             };

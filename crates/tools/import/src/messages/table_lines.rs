@@ -80,11 +80,9 @@ impl TableLines {
                 let is_warned = entries.float_id.is_some();
                 entries.add(line, draft, &content)?;
                 if let Some(id) = entries.float_id.as_ref().filter(|_| !is_warned) {
-                    self.table.warnings.add(&format!(
-                        "ids such as `{}` are read without `.0`; if version 0.2.0 or earlier has \
-                         imported them with it, undo that import, or changed rows count twice",
-                        excerpt(id)
-                    ));
+                    self.table
+                        .warnings
+                        .add(&format!("ids such as `{}` are read without `.0`", excerpt(id)));
                 }
             }
             Err((reason, detail)) => {

@@ -6,7 +6,7 @@
 //! file ────────────► rows ──┘           └─► removals, after the values are stored
 //! ```
 //!
-//! - The state is the messages of the earlier runs, which have a `Mark`. So erasure, undo,
+//! - The state is the messages of the earlier runs, which have a `RowStamp`. So erasure, undo,
 //!   retention, exports and backups treat it as they treat them.
 //! - A message has no time and the id of a line. A node therefore dates its traits at the receipt,
 //!   lets its grants lift no refusal, and rejects it for an erased person.
@@ -57,13 +57,13 @@ impl SnapshotName {
     }
 
     /// Makes a message one of a run. Its id is new in each run, and the same in each retry.
-    fn stamp(&self, message: &mut Members, run: ImportRun, mark: &Mark) {
+    fn stamp(&self, message: &mut Members, run: ImportRun, mark: &RowStamp) {
         let own = hash(&json!([run, mark]).to_string());
         message.insert("messageId".to_owned(), (self.id_prefix() + &own[OWN_DIGITS..]).into());
         self.mark(message, mark);
     }
 
-    fn mark(&self, message: &mut Members, mark: &Mark) {
+    fn mark(&self, message: &mut Members, mark: &RowStamp) {
         let context = message.entry("context").or_insert_with(|| json!({}));
         if !context.is_object() {
             *context = json!({});
@@ -119,7 +119,7 @@ impl FromStr for Missing {
 /// The members that a message has in its context, beside the name. Their form is frozen.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-struct Mark {
+struct RowStamp {
     /// The hash of the key of its row.
     row: String,
     /// The hash of all that the row says beside traits and consents. A removal has none.

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::removals::{Present, Removal, Removals};
 use super::rows::{self, Rows, keep_address, parsed};
 use super::state::{Resident, State, StoredRow};
-use super::{CONSENT, Mark, Missing, SnapshotName, TRAIT, hash, people};
+use super::{CONSENT, Missing, RowStamp, SnapshotName, TRAIT, hash, people};
 use crate::error::Error;
 use crate::mapping::Members;
 use crate::messages::{Entry, Item, Reject, identifiers};
@@ -172,13 +172,13 @@ impl Comparing<'_> {
         if !is_sent {
             return Ok(None);
         }
-        let mark = Mark {
+        let mark = RowStamp {
             row: key,
             digest: Some(digest),
             person: resident.map(|one| one.name),
             shared: resident.is_some_and(|one| one.is_shared),
             further: entry.is_further,
-            ..Mark::default()
+            ..RowStamp::default()
         };
         match is_dated {
             true => self.name.mark(&mut message, &mark),

@@ -18,7 +18,7 @@ use serde_json::Value;
 
 use super::rows::add_id;
 use super::state::{StoredRow, milliseconds};
-use super::{Mark, SnapshotName, TRAIT, hash};
+use super::{RowStamp, SnapshotName, TRAIT, hash};
 use crate::mapping::Members;
 use crate::messages::ADDRESSES;
 use crate::transfer::with_service_retries;
@@ -31,7 +31,7 @@ pub(super) type Present = HashMap<String, Arc<BTreeSet<String>>>;
 
 /// The values that one row loses.
 pub(super) struct Removal {
-    mark: Mark,
+    mark: RowStamp,
     keys: Vec<String>,
     /// The traits, each with the time at which the row has stated it.
     traits: Vec<(String, i64)>,
@@ -69,7 +69,7 @@ struct Counts {
 impl Removal {
     /// The removal of a row that the list lacks.
     pub(super) fn of_row(row: String, stored: StoredRow) -> Self {
-        Self::new(Mark { row, gone: true, ..Mark::default() }, stored)
+        Self::new(RowStamp { row, gone: true, ..RowStamp::default() }, stored)
     }
 
     /// The removal of the stored values that a row no longer has, if there are any. Its consents
@@ -83,8 +83,9 @@ impl Removal {
         let names = stored.values().map(|one| one.name.to_string());
         let names = names.filter(|name| has_traits || !name.starts_with(TRAIT));
         let left = Vec::from_iter(names.filter(|name| !kept.contains(name)));
-        (!left.is_empty())
-            .then(|| Self::new(Mark { row: row.to_owned(), left, ..Mark::default() }, stored))
+        (!left.is_empty()).then(|| {
+            Self::new(RowStamp { row: row.to_owned(), left, ..RowStamp::default() }, stored)
+        })
     }
 
     /// The names of the values that a present row loses.
@@ -100,7 +101,7 @@ impl Removal {
         !self.mark.left.is_empty()
     }
 
-    fn new(mark: Mark, stored: StoredRow) -> Self {
+    fn new(mark: RowStamp, stored: StoredRow) -> Self {
         let lost = stored
             .values()
             .filter(|one| mark.gone || mark.left.iter().any(|name| **name == *one.name));
@@ -153,7 +154,7 @@ impl Removals {
     /// whether there were any. Each call to the node is tried again up to `retries_max` times.
     pub async fn send_next(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         retries_max: u32,
         position: &mut String,
         removed: &mut Removed,
@@ -180,7 +181,7 @@ impl Removals {
         if !messages.is_empty() {
             let texts = Vec::from_iter(messages.iter().map(|(json, _)| json.as_str()));
             let call = || service.ingest_in_run(self.run, &texts);
-            let verdicts = with_service_retries(retries_max, call).await?.report.verdicts;
+            let verdicts = with_service_retries(retries_max, call).await?.verdicts;
             for ((_, counts), verdict) in messages.iter().zip(verdicts) {
                 if verdict.verdict != VerdictKind::Rejected {
                     stored += 1;
@@ -201,7 +202,7 @@ impl Removals {
         &self,
         removal: &Removal,
         profile: &ProfileBody,
-        service: &impl Service,
+        service: &dyn Service,
         retries_max: u32,
     ) -> Result<(String, Counts), ServiceError> {
         let keys = profile.identifiers.iter().flatten();

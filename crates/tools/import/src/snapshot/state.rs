@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::{CONSENT, Mark, ROWS_MAX, SnapshotName, TRAIT};
+use super::{CONSENT, ROWS_MAX, RowStamp, SnapshotName, TRAIT};
 use crate::transfer::with_service_retries;
 
 /// The rows that a state can have: those of a list, their further messages, and former ones.
@@ -62,7 +62,7 @@ pub(super) struct StoredValue {
 impl State {
     /// Reads all messages of a snapshot. A page is tried again up to `retries_max` times.
     pub async fn read(
-        service: &impl Service,
+        service: &dyn Service,
         name: &SnapshotName,
         retries_max: u32,
     ) -> Result<Self, ServiceError> {
@@ -85,7 +85,7 @@ impl State {
     pub(super) fn add(&mut self, message: SnapshotMessageBody) {
         // Any server can send a message with a mark of another form.
         let (Ok(mark), Some(time)) =
-            (Mark::deserialize(&message.mark), milliseconds(&message.time))
+            (RowStamp::deserialize(&message.mark), milliseconds(&message.time))
         else {
             return;
         };

@@ -5,8 +5,8 @@ use std::io;
 use std::pin::pin;
 use std::time::Instant;
 
-use acquaint_api::imports::{ImportReport, ImportRun};
-use acquaint_api::tracking::{Note, RejectReason, Verdict, VerdictKind};
+use acquaint_api::imports::ImportRun;
+use acquaint_api::tracking::{Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_client::{Client, ClientError};
 use futures::StreamExt;
 
@@ -49,7 +49,7 @@ impl Default for Options {
 /// A batch with its verdicts.
 pub(crate) struct Answered {
     pub(crate) batch: Batch,
-    pub(crate) report: Option<ImportReport>,
+    pub(crate) report: Option<Report>,
     pub(crate) retries: u64,
 }
 
@@ -57,7 +57,7 @@ impl Answered {
     /// The lines that the node had before this batch was first sent.
     pub(crate) fn duplicates(&self) -> Vec<&Entry> {
         let answer = self.report.iter().filter(|_| self.retries == 0);
-        let judged = self.batch.entries.iter().zip(answer.flat_map(|one| &one.report.verdicts));
+        let judged = self.batch.entries.iter().zip(answer.flat_map(|one| &one.verdicts));
         let duplicates = judged.filter(|(_, verdict)| verdict.verdict == VerdictKind::Duplicate);
         duplicates.map(|(entry, _)| entry).collect()
     }
@@ -145,7 +145,7 @@ pub(crate) fn count(
         rejects.write(reject)?;
     }
     summary.retries += answered.retries;
-    let Some(ImportReport { report, marked }) = &answered.report else {
+    let Some(report) = &answered.report else {
         return Ok(());
     };
     let entries = &answered.batch.entries;
@@ -191,7 +191,7 @@ pub(crate) fn count(
             }
         }
     }
-    if !marked {
+    if report.marked != Some(true) {
         summary.unmarked += summary.added() - added_before;
     }
     Ok(())
@@ -204,7 +204,7 @@ mod tests {
     use std::io::Cursor;
 
     use acquaint_api::Position;
-    use acquaint_api::tracking::{Rejection, Report};
+    use acquaint_api::tracking::Rejection;
     use serde_json::{Value, json};
 
     use super::*;
@@ -217,8 +217,8 @@ mod tests {
     }
 
     fn answered(batch: Batch, verdicts: Vec<Verdict>) -> Answered {
-        let report = Report { verdicts, position: Position::default() };
-        Answered { batch, report: Some(ImportReport { report, marked: true }), retries: 0 }
+        let report = Report { verdicts, position: Position::default(), marked: Some(true) };
+        Answered { batch, report: Some(report), retries: 0 }
     }
 
     #[test]

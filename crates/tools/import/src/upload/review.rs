@@ -35,7 +35,7 @@ pub struct Ready {
 
 impl Upload {
     /// Reads the table, and compares it with the workspace. It stores nothing.
-    pub async fn review(&self, service: &impl Service) -> Result<Review, ServiceError> {
+    pub async fn review(&self, service: &dyn Service) -> Result<Review, ServiceError> {
         let mut file = self.read(|_, file| Ok(file)).await?;
         file.check(service).await.map_err(refusal)?;
         let upload = self.clone();

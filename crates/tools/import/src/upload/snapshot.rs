@@ -21,7 +21,7 @@ impl Upload {
     /// The work of a run, if the answers name a snapshot. With a seal, the upload must have it.
     pub(super) async fn plan(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         run: ImportRun,
         seal: Option<&str>,
     ) -> Result<Option<Plan>, ServiceError> {
@@ -48,7 +48,7 @@ impl Upload {
     /// Adds the changes of a snapshot to a review, or its question.
     pub(super) async fn review_snapshot(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         review: &mut Review,
     ) -> Result<(), ServiceError> {
         let Some(plan) = self.plan(service, ImportRun::random(), None).await? else {
@@ -81,7 +81,7 @@ fn on_list(mut item: Item, list: Option<&List>) -> Item {
 
 /// Sends the next changes, and after the last of them the next removals.
 pub(super) async fn send(
-    service: &impl Service,
+    service: &dyn Service,
     run: ImportRun,
     plan: Plan,
     progress: &mut Progress,

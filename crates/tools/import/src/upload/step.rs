@@ -5,8 +5,8 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use acquaint_api::imports::{ImportReport, ImportRun};
-use acquaint_api::tracking::VerdictKind;
+use acquaint_api::imports::ImportRun;
+use acquaint_api::tracking::{Report, VerdictKind};
 use acquaint_api::{ErrorCode, Service, ServiceError};
 
 use super::wording::of_reject;
@@ -63,14 +63,14 @@ impl Part {
 }
 
 /// The receiver of the batches of a step.
-pub(super) struct Step<'a, S> {
-    service: &'a S,
+pub(super) struct Step<'a> {
+    service: &'a dyn Service,
     run: ImportRun,
     end: Instant,
 }
 
-impl<'a, S: Service> Step<'a, S> {
-    pub(super) fn begin(service: &'a S, run: ImportRun) -> Self {
+impl<'a> Step<'a> {
+    pub(super) fn begin(service: &'a dyn Service, run: ImportRun) -> Self {
         Self { service, run, end: Instant::now() + SEND_TIME_MAX }
     }
 
@@ -97,7 +97,7 @@ impl<'a, S: Service> Step<'a, S> {
     }
 
     /// Stores messages, and waits for the quota of the caller while the step has time.
-    async fn store(&self, messages: &[&str]) -> Result<Option<ImportReport>, ServiceError> {
+    async fn store(&self, messages: &[&str]) -> Result<Option<Report>, ServiceError> {
         if messages.is_empty() {
             return Ok(None);
         }
@@ -127,7 +127,7 @@ impl Upload {
     /// Sends the next rows. After an error, `progress` is the point from which to continue.
     pub async fn send(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         run: ImportRun,
         progress: &mut Progress,
     ) -> Result<(), ServiceError> {
@@ -159,7 +159,7 @@ impl Upload {
     /// The messages that put the customers of the stored rows on the list.
     fn memberships(&self, Answered { batch, report, .. }: &Answered) -> Vec<String> {
         let (Some(list), Some(answer)) = (&self.list, report) else { return Vec::new() };
-        let judged = batch.entries.iter().zip(&answer.report.verdicts);
+        let judged = batch.entries.iter().zip(&answer.verdicts);
         judged
             .filter(|(entry, verdict)| {
                 !entry.is_further && verdict.verdict != VerdictKind::Rejected

@@ -10,8 +10,7 @@ use rocksdb::{Options, SstFileWriter};
 
 use super::page::{Record, StreamPage, failed, parts};
 use crate::codec::VALUE_BYTES_MAX;
-use crate::layout::Forms;
-use crate::snapshot::files::{FILE_BYTES, STREAMED, UNFINISHED, checksum, write_manifest};
+use crate::snapshot::files::{FILE_BYTES, UNFINISHED, checksum, write_manifest};
 use crate::store::directory::remove_dir;
 use crate::store::engine::family_options;
 use crate::{Error, KeyRange, Manifest, SnapshotFile, SnapshotFiles, Store};
@@ -38,7 +37,6 @@ pub struct IncomingStream {
     pending: Vec<u8>,
     pages: u64,
     is_complete: bool,
-    forms: Forms,
     store: Store,
 }
 
@@ -53,8 +51,7 @@ impl IncomingStream {
     pub fn new(store: &Store, manifest: Manifest, name: &str) -> Result<Self, Error> {
         store.writable()?;
         store.check_disk_space()?;
-        store.receiving(manifest.group)?.iter().try_for_each(|dir| remove_dir(dir))?;
-        let dir = store.snapshot_dir(manifest.group, &format!("{STREAMED}{name}{UNFINISHED}"));
+        let dir = store.snapshot_dir(manifest.group, &format!("{name}{UNFINISHED}"));
         fs::create_dir_all(&dir).map_err(Error::io("create", &dir))?;
         Ok(Self {
             parts: parts(&manifest),
@@ -67,7 +64,6 @@ impl IncomingStream {
             pending: Vec::new(),
             pages: 0,
             is_complete: false,
-            forms: Forms::default(),
             store: store.clone(),
         })
     }
@@ -124,7 +120,6 @@ impl IncomingStream {
             self.close_file()?;
         }
         let mut file = self.file.take().map_or_else(|| self.open_file(family), Ok)?;
-        let value = self.forms.compact(family, key, value)?;
         file.writer.with_dependent_mut(|_, writer| writer.put(key, value)).map_err(failed)?;
         file.rows += 1;
         (self.file, self.last_part) = (Some(file), part);

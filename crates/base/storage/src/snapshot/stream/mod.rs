@@ -6,9 +6,10 @@
 //!
 //! - The sender writes no file. The files of the receiver become its tables.
 //! - A *part* is one range of the group in one column family. Records ascend by part and key.
-//! - The records are those of format 2. The receiver gives them the compact form again.
+//! - The records travel as they are stored, so both stores must have the same format.
 //! - A page can end within a record, so no record is too large for a message.
 
+mod copy;
 mod incoming;
 mod outgoing;
 mod page;
@@ -17,4 +18,4 @@ mod tests;
 
 pub use incoming::IncomingStream;
 pub use outgoing::OutgoingStream;
-pub use page::{SNAPSHOT_FORMAT, StreamPage};
+pub use page::StreamPage;

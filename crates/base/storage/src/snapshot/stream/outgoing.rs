@@ -7,7 +7,6 @@ use rocksdb::{ReadOptions, Snapshot};
 
 use super::page::{ACTION, PAGE_BYTES_MAX, Record, StreamPage, failed, parts};
 use crate::keys::Meta;
-use crate::layout::Forms;
 use crate::store::engine::{META, family, range_options};
 use crate::{Error, GroupId, KeyRange, Manifest, SlotMap, Store};
 
@@ -68,7 +67,6 @@ impl OutgoingStream {
 
     /// Reads until more than `bytes` are pending, or no record is left.
     fn read_beyond(&mut self, bytes: usize) -> Result<(), Error> {
-        let mut forms = Forms::default();
         while self.pending.len() <= bytes
             && let Some(&mut (name, ref mut range)) = self.parts.get_mut(usize::from(self.part))
         {
@@ -78,9 +76,8 @@ impl OutgoingStream {
             let mut records = self.view.borrow_dependent().raw_iterator_cf_opt(family, options);
             records.seek_to_first();
             while self.pending.len() <= bytes
-                && let Some((key, record)) = records.item()
+                && let Some((key, value)) = records.item()
             {
-                let value = &forms.plain(name, key, record)?;
                 Record { part: self.part, key, value }.append_to(&mut self.pending);
                 records.next();
             }

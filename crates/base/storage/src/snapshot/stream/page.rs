@@ -10,8 +10,6 @@ use serde::{Deserialize, Serialize};
 use crate::store::engine::STATE;
 use crate::{Error, KeyRange, Manifest};
 
-/// The format of the records in snapshots between nodes.
-pub const SNAPSHOT_FORMAT: u32 = 2;
 /// The largest content of a page.
 pub(super) const PAGE_BYTES_MAX: usize = 1 << 20;
 

@@ -9,9 +9,8 @@ use tempfile::TempDir;
 
 use super::page::Record;
 use super::{IncomingStream, OutgoingStream, StreamPage};
-use crate::layout::Forms;
 use crate::store::directory::directories;
-use crate::store::engine::{PACKS, STATE, family};
+use crate::store::engine::{STATE, family};
 use crate::{FileScrub, GroupId, ScrubStep, SlotMap, Store, StoreOptions};
 
 const GROUP: GroupId = GroupId::Anchors(0);
@@ -28,10 +27,6 @@ fn fill(store: &Store, group: GroupId, byte: u8) {
         for (name, number) in (0..20u8).flat_map(|number| STATE.map(|name| (name, number))) {
             let key = [range.from.clone(), vec![number]].concat();
             let value = vec![byte; usize::from(number) * 6];
-            // In the packs it is the value of one row.
-            let pack = [&[1, 0, 0, 0, 0, b'r', 0, number * 6 + 1], &value[..]].concat();
-            let plain = if name == PACKS { pack } else { value };
-            let value = Forms::default().compact(name, &key, &plain).unwrap().to_vec();
             store.db().put_cf(family(store.db(), name).unwrap(), key, value).unwrap();
         }
     }
@@ -72,7 +67,8 @@ fn a_stream_copies_its_view_and_no_store_has_the_group_twice() {
         assert_eq!(directories(from.path()).unwrap(), [from.path().join("db")]);
         let files = received.finish().unwrap();
         to.install(&files).unwrap();
-        for path in files.paths() {
+        for file in &files.manifest().files {
+            let path = files.dir().join(&file.name);
             assert_eq!(path.metadata().unwrap().nlink(), 2, "the table is the same file");
         }
 
@@ -90,7 +86,7 @@ fn a_faulty_stream_is_refused_and_leaves_no_file() {
     let page = |records: &[(u8, [u8; 3])]| {
         let mut content = Vec::new();
         for (part, key) in records {
-            Record { part: *part, key, value: b"\x01\0\0\0\0r\0\x01" }.append_to(&mut content);
+            Record { part: *part, key, value: b"value" }.append_to(&mut content);
         }
         StreamPage::new(0, true, &content).unwrap()
     };

@@ -2,7 +2,7 @@
 //!
 //! The state of a group on disk is durable through the same write-ahead log as the group's Raft
 //! log. So the state itself is the snapshot that allows a purge, and building one only records the
-//! applied position. Rows are read only when a peer or an export needs them.
+//! applied position. Rows are read only when a peer needs them.
 //!
 //! - `send` streams the rows from a view, and `receive` writes them to files and installs these.
 //! - The position is read from the same view. So no entry is applied twice after an installation.
@@ -14,10 +14,9 @@ mod send;
 mod transfers;
 
 use std::io;
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use acquaint_storage::{Manifest, SnapshotFiles};
+use acquaint_storage::{GroupId, Manifest, SnapshotFiles};
 use openraft::RaftSnapshotBuilder;
 
 use crate::error::Error;
@@ -27,7 +26,7 @@ use crate::state::State;
 use crate::type_config::{LeaderId, Membership, SnapshotMeta, Types};
 
 pub(crate) use arrival::Arrival;
-pub(crate) use receive::{Receiver, stream_step};
+pub(crate) use receive::stream_step;
 pub(crate) use send::Sender;
 pub(crate) use transfers::Transfers;
 
@@ -37,8 +36,8 @@ pub(crate) type Snapshot = openraft::Snapshot<LeaderId, Membership, SnapshotData
 pub(crate) enum SnapshotData {
     /// The live state of this node, read on demand.
     Own(Arc<State>),
-    /// A directory with files received from a peer.
-    Files(PathBuf),
+    /// The files received from a peer.
+    Files(SnapshotFiles),
 }
 
 /// Records the applied position as a snapshot.
@@ -66,26 +65,27 @@ impl<R: Runtime> RaftSnapshotBuilder<Types<R>> for Marker {
 impl SnapshotData {
     /// Replaces the state of a group with this snapshot, which must be at the position in `meta`.
     pub(crate) fn install(self, state: &State, meta: &SnapshotMeta) -> Result<(), Error> {
-        match self {
-            SnapshotData::Files(directory) => install_files(state, &directory, meta),
+        let mismatch = |reason| Err(mismatch(state.group, reason));
+        let files = match self {
+            SnapshotData::Files(files) => files,
+            // openraft's tests hand the snapshot of one store to another without a network.
             SnapshotData::Own(from) => {
-                let name = meta.last_log_id.map_or(0, |id| id.index).to_string();
-                let directory = state.store.snapshot_dir(state.group, &name);
-                from.export(&directory)?;
-                install_files(state, &directory, meta)
+                state.store.receive_from(&from.store, from.group, &from.slot_map)?
             }
+        };
+        let manifest = files.manifest();
+        if (manifest.group, manifest.slot_map) != (state.group, state.slot_map) {
+            return mismatch("it has another group or slot map");
         }
+        // If the files were newer, the entries in between would be applied twice.
+        if manifest.applied != meta.last_log_id.map(encoding::encode_log_id) {
+            return mismatch("its position differs from the leader's announcement");
+        }
+        Ok(state.store.install(&files)?)
     }
 }
 
 impl State {
-    /// Exports the current state of the group to files in `directory`.
-    pub(crate) fn export(&self, directory: &Path) -> Result<(), Error> {
-        let checkpoint = self.store.checkpoint()?;
-        checkpoint.export(self.group, &self.slot_map, directory)?;
-        Ok(())
-    }
-
     /// Ends the transfers from before an applied entry, and deletes the snapshots that are
     /// incomplete or from before it. Returns false while an install needs its files.
     pub(crate) fn discard_snapshots_before(
@@ -111,30 +111,17 @@ fn meta_of(manifest: &Manifest) -> io::Result<SnapshotMeta> {
     })
 }
 
-fn install_files(state: &State, directory: &Path, meta: &SnapshotMeta) -> Result<(), Error> {
-    let files = SnapshotFiles::open(directory)?;
-    let manifest = files.manifest();
-    let mismatch =
-        |reason: &str| Error::Snapshot { group: state.group, reason: reason.to_string() };
-    if manifest.group != state.group {
-        return Err(mismatch("it belongs to another group"));
-    }
-    if manifest.slot_map != state.slot_map {
-        return Err(mismatch("it has another slot map"));
-    }
-    // If the files were newer, the entries in between would be applied twice.
-    if manifest.applied != meta.last_log_id.map(encoding::encode_log_id) {
-        return Err(mismatch("its position differs from the leader's announcement"));
-    }
-    state.store.install(&files)?;
-    Ok(())
+fn mismatch(group: GroupId, reason: &str) -> Error {
+    Error::Snapshot { group, reason: reason.to_string() }
 }
 
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use acquaint_storage::{GroupId, SlotMap, StateMeta, Store, StoreOptions};
+    use std::path::Path;
+
+    use acquaint_storage::{SlotMap, StateMeta, Store, StoreOptions};
     use acquaint_transport::NodeId;
     use openraft::vote::RaftLeaderId;
 
@@ -165,10 +152,9 @@ mod tests {
         let mut batch = from.store.batch(from.group);
         batch.put_meta(StateMeta::Applied, encoding::encode_log_id(id(9)));
         batch.commit().unwrap();
-        let files = directories[0].path().join("files");
-        from.export(&files).unwrap();
 
         let to = state(directories[1].path(), SlotMap::new(2));
+        let files = to.store.receive_from(&from.store, from.group, &from.slot_map).unwrap();
         let install = |meta| SnapshotData::Files(files.clone()).install(&to, &meta);
         for other in [8, 10] {
             assert!(matches!(install(meta(other)), Err(Error::Snapshot { .. })));

@@ -1,28 +1,23 @@
 //! Receiving snapshots from a leader.
 //!
-//! - [`stream_step`] receives a stream. [`Receiver`] receives the files of release e4eb9d30.
-//! - Each page or part is verified by its checksum and written at once.
+//! - Each page is verified by its checksum and written at once.
 //! - The position and the membership come from the manifest of the files.
 //! - openraft decides about the installation, and drops snapshots that are older than the local
 //!   state.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_storage::row::VoteRow;
-use acquaint_storage::{GroupId, Incoming, Manifest, SnapshotFiles, Store};
-use parking_lot::Mutex;
+use acquaint_storage::{FORMAT, SnapshotFiles};
 
 use crate::error::Error;
 use crate::group::Group;
 use crate::log::encoding;
-use crate::options::Threading;
-use crate::rpc::protocol::{Answer, Piece, Refusal, StreamStep};
+use crate::rpc::protocol::{Answer, Refusal, StreamStep};
 use crate::runtime::Runtime;
 use crate::state::snapshot::arrival::{Stage, StreamId};
-use crate::state::snapshot::{Snapshot, SnapshotData, meta_of};
-use crate::state::worker::blocking;
+use crate::state::snapshot::{Snapshot, SnapshotData, meta_of, mismatch};
 
 /// The longest wait for an install before its sender is told to ask again.
 const INSTALL_WAIT_MAX: Duration = Duration::from_secs(5);
@@ -37,6 +32,10 @@ pub(crate) async fn stream_step<R: Runtime>(
     let (state, id) =
         (Arc::clone(group.state()), StreamId { term: vote.term, leader: vote.node, serial });
     let done = match step {
+        StreamStep::Begin { format, .. } if format != FORMAT => {
+            let reason = format!("it has format {format}, and this node has format {FORMAT}");
+            return not_now(&mismatch(state.group, &reason));
+        }
         StreamStep::Begin { manifest, .. } => {
             if (manifest.group, manifest.slot_map) != (state.group, state.slot_map) {
                 return not_now(&mismatch(state.group, "it has another group or slot map"));
@@ -105,89 +104,6 @@ async fn install<R: Runtime>(group: &Group<R>, vote: VoteRow, files: SnapshotFil
     answer
 }
 
-/// The snapshots that arrive as files, at most one per group.
-pub(crate) struct Receiver {
-    store: Store,
-    threading: Threading,
-    incoming: Mutex<BTreeMap<GroupId, Arc<Mutex<Option<Incoming>>>>>,
-}
-
-impl Receiver {
-    pub(crate) fn new(store: Store, threading: Threading) -> Self {
-        Receiver { store, threading, incoming: Mutex::default() }
-    }
-
-    pub(crate) async fn offer<R: Runtime>(&self, manifest: Manifest) -> Answer {
-        let slot = self.slot(manifest.group);
-        let store = self.store.clone();
-        let received = blocking::<R, _>(self.threading, move || {
-            let mut slot = slot.lock();
-            store.check_disk_space()?;
-            let incoming = store.receive(manifest)?;
-            let bytes = incoming.bytes()?;
-            *slot = Some(incoming);
-            Ok(bytes)
-        });
-        match received.await {
-            Ok(bytes) => Answer::Offered { bytes },
-            Err(error) => not_now(&error),
-        }
-    }
-
-    pub(crate) async fn piece<R: Runtime>(&self, piece: Piece) -> Answer {
-        let slot = self.slot(piece.group);
-        let written = blocking::<R, _>(self.threading, move || {
-            let slot = slot.lock();
-            let incoming = of(slot.as_ref(), piece.group, piece.manifest_digest)?;
-            if crc32fast::hash(&piece.bytes) != piece.crc32 {
-                return Err(mismatch(piece.group, "damaged part of a file"));
-            }
-            let file = usize::try_from(piece.file).unwrap_or(usize::MAX);
-            incoming.write(file, piece.offset, &piece.bytes)?;
-            Ok(())
-        });
-        match written.await {
-            Ok(()) => Answer::Done,
-            Err(error) => not_now(&error),
-        }
-    }
-
-    /// Installs a completely received snapshot.
-    pub(crate) async fn install<R: Runtime>(
-        &self,
-        group: &Group<R>,
-        vote: VoteRow,
-        manifest_digest: u64,
-    ) -> Answer {
-        let (slot, id) = (self.slot(group.id()), group.id());
-        let finished = blocking::<R, _>(self.threading, move || {
-            let mut slot = slot.lock();
-            of(slot.as_ref(), id, manifest_digest)?;
-            match slot.take() {
-                Some(incoming) => Ok(incoming.finish()?),
-                None => Err(mismatch(id, "no snapshot was announced")),
-            }
-        });
-        match finished.await {
-            Ok(files) => install(group, vote, files).await,
-            Err(error) => not_now(&error),
-        }
-    }
-
-    fn slot(&self, group: GroupId) -> Arc<Mutex<Option<Incoming>>> {
-        self.incoming.lock().entry(group).or_default().clone()
-    }
-}
-
-fn of(slot: Option<&Incoming>, group: GroupId, digest: u64) -> Result<&Incoming, Error> {
-    slot.filter(|incoming| incoming.manifest().digest() == digest)
-        .ok_or_else(|| mismatch(group, "it was not announced, or another one has replaced it"))
-}
-
-fn mismatch(group: GroupId, reason: &str) -> Error {
-    Error::Snapshot { group, reason: reason.to_string() }
-}
-
 fn not_now(error: &Error) -> Answer {
     Answer::Refused(Refusal::Rejected { reason: error.to_string() })
 }
@@ -197,5 +113,5 @@ fn snapshot(files: &SnapshotFiles) -> Result<Snapshot, Error> {
     let manifest = files.manifest();
     let meta = meta_of(manifest)
         .map_err(|error| Error::Damaged { group: manifest.group, reason: error.to_string() })?;
-    Ok(Snapshot { meta, snapshot: SnapshotData::Files(files.dir().to_path_buf()) })
+    Ok(Snapshot { meta, snapshot: SnapshotData::Files(files.clone()) })
 }

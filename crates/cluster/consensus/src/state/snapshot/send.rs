@@ -13,7 +13,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_storage::{OutgoingStream, SNAPSHOT_FORMAT, StreamPage};
+use acquaint_storage::{FORMAT, OutgoingStream, StreamPage};
 use acquaint_transport::{CallError, Lane, NodeId, Transport};
 use futures::future::try_join;
 use openraft::errors::{NetworkError, StreamingError, Unreachable};
@@ -173,7 +173,7 @@ impl Transfer<'_> {
         if meta.last_log_id.is_some_and(|id| id.leader_id > self.vote.leader_id) {
             return Err(self.unusable("it has entries of a later leader".to_string()));
         }
-        let answer = self.ask(StreamStep::Begin { format: SNAPSHOT_FORMAT, manifest }).await;
+        let answer = self.ask(StreamStep::Begin { format: FORMAT, manifest }).await;
         done(answer.map_err(Failure::Call)?)?;
         self.registration.set_bytes(0);
         Ok(source)
@@ -241,10 +241,6 @@ impl Failure {
     /// The line for the log, if the peer has refused the snapshot.
     fn warning(&self, to: NodeId) -> Option<String> {
         match self {
-            // Programs of format 1 do not know the request.
-            Failure::Answer(Answer::Refused(Refusal::Malformed { .. })) => Some(format!(
-                "node {to} needs a snapshot of format {SNAPSHOT_FORMAT}, and waits until it is upgraded"
-            )),
             Failure::Answer(Answer::Refused(Refusal::Rejected { reason })) => {
                 Some(format!("node {to} has refused a snapshot: {reason}; retrying"))
             }

@@ -31,16 +31,15 @@ pub(super) fn refold(
     anchor: IdentifierId,
     page: &mut Page,
     batch: &mut Batch<'_>,
-    mut revise: impl FnMut(&mut Interaction) -> Result<bool, Error>,
+    mut revise: impl FnMut(&mut Interaction) -> bool,
 ) -> Result<bool, Error> {
     let sums_key = Key::RefoldSums { group: batch.group() };
-    let rules: Option<ReadingRow> = batch.get(&Key::Aliases { group: batch.group(), workspace })?;
+    let rules = super::reading(workspace, batch)?;
     let stored = batch.get(&sums_key)?;
     let mut sums = stored.unwrap_or(RefoldSumsRow { last: None, total: empty(), day: empty() });
-    let division = page.division;
     let replace = |day: Option<Day>, (rollup, has_texts), batch: &mut Batch<'_>| {
         let id = RollupId { workspace, anchor, day };
-        RollupUpdate::replace(id, RollupRow::new(rollup, has_texts), division, batch)
+        RollupUpdate::replace(id, RollupRow::new(rollup, has_texts), batch)
     };
     while !page.is_full() {
         let mut range = KeyRange::interactions(workspace, &anchor);
@@ -62,15 +61,15 @@ pub(super) fn refold(
         for (key, bytes) in rows {
             let Key::Interaction { time, row: id, .. } = key else { continue };
             let mut row: InteractionRow = codec::decode(&bytes)?;
-            if revise(&mut row.interaction)? {
+            if revise(&mut row.interaction) {
                 batch.put(&key, &row);
             }
             if let Some((last, ..)) = sums.last.filter(|(last, ..)| last.day() != time.day()) {
                 replace(Some(last.day()), mem::replace(&mut sums.day, empty()), batch)?;
             }
             sums.last = Some((time, id, row.strand));
-            let own = add(&mut sums, &row.interaction, rules.as_ref())?;
-            for shelf in Shelf::ALL.into_iter().filter(|_| rules.is_some()) {
+            let own = add(&mut sums, &row.interaction, &rules);
+            for shelf in Shelf::ALL {
                 let key = notable_key((workspace, anchor, id), &row.interaction, shelf);
                 if own == Some(shelf) {
                     batch.put(&key, &NotableRow);
@@ -89,33 +88,29 @@ pub(super) fn refold(
 pub(crate) fn add_late(
     interaction: &Interaction,
     id: InteractionId,
-    rules: Option<&ReadingRow>,
+    rules: &ReadingRow,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
     let key = Key::RefoldSums { group: batch.group() };
     if let Some(mut sums) = batch.get::<RefoldSumsRow>(&key)?
         && sums.last.is_some_and(|(time, last, _)| (interaction.time, id) < (time, last))
     {
-        add(&mut sums, interaction, rules)?;
+        add(&mut sums, interaction, rules);
         batch.put(&key, &sums);
     }
     Ok(())
 }
 
 /// Adds an interaction to the sums, and returns its shelf.
-fn add(
-    sums: &mut RefoldSumsRow,
-    interaction: &Interaction,
-    rules: Option<&ReadingRow>,
-) -> Result<Option<Shelf>, Error> {
-    let (own, shelf) = indexed(interaction, rules)?;
+fn add(sums: &mut RefoldSumsRow, interaction: &Interaction, rules: &ReadingRow) -> Option<Shelf> {
+    let (own, shelf) = indexed(interaction, rules);
     let is_of_day = sums.last.is_some_and(|(time, ..)| time.day() == interaction.time.day());
     for (sum, has_texts) in [&mut sums.total].into_iter().chain(is_of_day.then_some(&mut sums.day))
     {
         sum.merge(&own);
         *has_texts |= interaction.has_texts();
     }
-    Ok(shelf)
+    shelf
 }
 
 fn empty() -> (Rollup, bool) {

@@ -5,25 +5,23 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_consensus::At;
 use acquaint_profile::{Flags, Interaction, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Annotate, Original};
 use acquaint_storage::row::{
-    AddedInteractions, FactSections, FeedChange, InteractionRow, RefoldsRow,
+    AddedInteractions, FactSections, FeedChange, InteractionRow, RefoldsRow, RevokedScope,
 };
-use acquaint_storage::{Batch, Error, Key, Read};
+use acquaint_storage::{Batch, Error};
 
 use super::revise::{count_bytes, sized_row};
 use crate::machine::outbox::Output;
 
 /// Applies the command.
 pub(crate) fn annotate(
-    at: At,
     Annotate { workspace, annotations }: Annotate,
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let refolds: RefoldsRow = batch.get(&Key::Refolds { group: at.group })?.unwrap_or_default();
+    let refolds = super::refolds(batch)?;
     let (mut changed, mut stored) = (BTreeSet::new(), 0);
     for (original, annotation) in annotations {
         let key = original.key(workspace);
@@ -58,7 +56,8 @@ pub(crate) fn mark_annotation(
     refolds: &RefoldsRow,
 ) {
     if let Some(mut annotation) = original.stored_annotation() {
-        annotation.is_revoked = refolds.revocation(workspace, &annotation.source).is_some();
+        let scope = RevokedScope::Statements(annotation.source.clone());
+        annotation.is_revoked = refolds.revocation(workspace, &scope).is_some();
         original.set_annotation(Some(annotation));
     }
 }
@@ -67,15 +66,15 @@ pub(crate) fn mark_annotation(
 pub(super) fn sweep(
     original: &mut Interaction,
     workspace: WorkspaceId,
-    source: &str,
+    scope: &RevokedScope,
     refolds: &mut RefoldsRow,
 ) -> bool {
-    if original.stored_annotation().is_none_or(|annotation| annotation.source != source) {
+    if original.stored_annotation().is_none_or(|annotation| annotation.source != scope.source()) {
         return false;
     }
     mark_annotation(original, workspace, refolds);
     let sources = refolds.revoked.get_mut(&workspace);
-    if let Some(revocation) = sources.and_then(|sources| sources.get_mut(source)) {
+    if let Some(revocation) = sources.and_then(|sources| sources.get_mut(scope)) {
         revocation.interactions += 1;
     }
     true

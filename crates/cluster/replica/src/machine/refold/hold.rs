@@ -120,7 +120,7 @@ fn vacate(
     if !strands.is_empty() {
         let total = RollupId { workspace, anchor, day: None };
         let empty = RollupRow::new(Rollup::empty(), false);
-        RollupUpdate::replace(total, empty, output.division(), batch)?;
+        RollupUpdate::replace(total, empty, batch)?;
     }
     Ok(strands)
 }
@@ -138,7 +138,7 @@ fn release(
     for strand in hold.strands {
         enqueue(refolds, own, Selection::RevisedStrand(strand, Default::default()));
     }
-    let mut page = Page::new(output.division());
+    let mut page = Page::default();
     revised::advance(workspace, refolds, &mut page, output, batch)?;
     output.report(workspace, page.change());
     Ok(())

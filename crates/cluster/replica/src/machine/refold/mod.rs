@@ -1,11 +1,9 @@
 //! Computes rollups again from their interactions, after a change of what counts.
 //!
 //! ```text
-//! first command of the group ──┐
-//! first or other aliases ──────┤
+//! other aliases ───────────────┐
 //! purposes of opt-outs ────────┤
 //! rules for traits ────────────┤
-//! edition of the rules ────────┤
 //! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
 //! ```
 //!
@@ -23,14 +21,10 @@ mod revised;
 mod sweep;
 
 use acquaint_consensus::At;
-use acquaint_profile::reading::{Aliases, Edition, OptOuts};
-use acquaint_profile::rollup::TraitRules;
-use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
+use acquaint_profile::{Annotation, Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
-use acquaint_storage::row::{
-    ReadingRow, RefoldsRow, RevokedScope, Selection, StoredBytesRow, Sweep,
-};
-use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot, SlotMap};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, RevokedScope, Selection, Sweep};
+use acquaint_storage::{Batch, Error, Key, Read, Slot, SlotMap};
 
 use crate::machine::outbox::Output;
 use crate::rollups::indexed;
@@ -42,18 +36,10 @@ pub(super) use hold::change_hold;
 pub(super) use revise::revise;
 pub(super) use revised::add_late_evidence;
 
-/// The messages of a source that a revocation covers.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reach {
-    Interactions,
-    AlsoAnnotations,
-}
-
 /// Applies the command.
 pub(super) fn apply(
     at: At,
     change: Option<RevokeStatements>,
-    reach: Reach,
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
@@ -64,18 +50,19 @@ pub(super) fn apply(
     let key = Key::Refolds { group: at.group };
     let mut refolds = refolds(batch)?;
     if let Some(change) = change
-        && !revoke(&mut refolds, change, reach, batch)
+        && !revoke(&mut refolds, change, batch)
     {
         return Ok(AnchorsOutcome::TooManyRevocations);
     }
+    let mut page = Page::default();
     if let Some(next) = revised::next(&refolds, batch)? {
-        let (workspace, mut page) = (refolds.sweeps[next].workspace, Page::new(output.division()));
+        let workspace = refolds.sweeps[next].workspace;
         revised::advance(workspace, &mut refolds, &mut page, output, batch)?;
         output.report(workspace, page.change());
     } else if let Some(next) = refolds.sweeps.iter().position(|sweep| !sweep.is_held())
         && let Some(mut sweep) = refolds.sweeps.remove(next)
     {
-        let (workspace, mut page) = (sweep.workspace, Page::new(output.division()));
+        let workspace = sweep.workspace;
         if !advance(&mut sweep, &mut refolds, slots, &mut page, batch)? {
             refolds.sweeps.push_front(sweep);
         }
@@ -85,80 +72,36 @@ pub(super) fn apply(
     Ok(AnchorsOutcome::Refolded)
 }
 
-/// Sets the aliases of a workspace, and begins a sweep if it has interactions.
-pub(super) fn index_stories(
+/// Stores the rules of a workspace, with a sweep of the anchors that they can change.
+///
+/// Messages that arrived before the first rules were read by the default ones. The same sweep reads
+/// them again, so the order of messages and rules does not matter.
+pub(super) fn set_reading(
     workspace: WorkspaceId,
-    aliases: &Aliases,
+    rules: &ReadingRow,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let known = reading(workspace, batch)?;
-    if known.as_ref().is_none_or(|known| known.aliases != *aliases) {
-        let rules = ReadingRow { aliases: aliases.clone(), ..known.unwrap_or_default() };
-        read_again(workspace, &rules, Selection::Stories, batch)?;
+    if known == *rules {
+        return Ok(AnchorsOutcome::Refolded);
     }
-    Ok(AnchorsOutcome::Refolded)
-}
-
-/// Sets the purposes of the opt-outs of an indexed workspace, and begins a sweep in the same way.
-pub(super) fn read_opt_outs(
-    workspace: WorkspaceId,
-    opt_outs: OptOuts,
-    batch: &mut Batch<'_>,
-) -> Result<AnchorsOutcome, Error> {
-    if let Some(known) = reading(workspace, batch)?
-        && known.opt_outs.as_ref() != Some(&opt_outs)
-    {
-        let rules = ReadingRow { opt_outs: Some(opt_outs), ..known };
-        read_again(workspace, &rules, Selection::OptOuts, batch)?;
-    }
-    Ok(AnchorsOutcome::Refolded)
-}
-
-/// Sets the edition of an indexed workspace, and begins a sweep in the same way.
-pub(super) fn read_by_edition(
-    workspace: WorkspaceId,
-    edition: Edition,
-    batch: &mut Batch<'_>,
-) -> Result<AnchorsOutcome, Error> {
-    if let Some(known) = reading(workspace, batch)?.filter(|known| known.edition != edition) {
-        read_again(workspace, &ReadingRow { edition, ..known }, Selection::Stories, batch)?;
-    }
-    Ok(AnchorsOutcome::Refolded)
-}
-
-/// Sets the rules for the traits of an indexed workspace, and begins a sweep of all its anchors: a
-/// rollup does not show the empty values that an earlier rule has ignored.
-pub(super) fn rank_traits(
-    workspace: WorkspaceId,
-    trait_rules: TraitRules,
-    batch: &mut Batch<'_>,
-) -> Result<AnchorsOutcome, Error> {
-    if let Some(known) = reading(workspace, batch)?.filter(|known| known.trait_rules != trait_rules)
-    {
-        read_again(workspace, &ReadingRow { trait_rules, ..known }, Selection::Stories, batch)?;
-    }
-    Ok(AnchorsOutcome::Refolded)
-}
-
-fn reading(workspace: WorkspaceId, batch: &Batch<'_>) -> Result<Option<ReadingRow>, Error> {
-    batch.get(&Key::Aliases { group: batch.group(), workspace })
-}
-
-/// Stores new rules of a workspace, with a sweep of the anchors that they can change.
-fn read_again(
-    workspace: WorkspaceId,
-    rules: &ReadingRow,
-    selection: Selection,
-    batch: &mut Batch<'_>,
-) -> Result<(), Error> {
     let group = batch.group();
     batch.put(&Key::Aliases { group, workspace }, rules);
-    let mut refolds = refolds(batch)?;
     if batch.contains(&Key::StoredBytes { group, workspace })? {
+        // A rollup shows whether it can have an opt-out. It does not show what other aliases would
+        // match, or the empty values that a rule for traits has ignored.
+        let reaches_all = known.aliases != rules.aliases || known.trait_rules != rules.trait_rules;
+        let selection = if reaches_all { Selection::Stories } else { Selection::OptOuts };
+        let mut refolds = refolds(batch)?;
         enqueue(&mut refolds, new_sweep(workspace, selection), batch);
+        batch.put(&Key::Refolds { group }, &refolds);
     }
-    batch.put(&Key::Refolds { group }, &refolds);
-    Ok(())
+    Ok(AnchorsOutcome::Refolded)
+}
+
+/// The rules by which the group reads a workspace.
+pub(super) fn reading(workspace: WorkspaceId, batch: &Batch<'_>) -> Result<ReadingRow, Error> {
+    Ok(batch.get(&Key::Aliases { group: batch.group(), workspace })?.unwrap_or_default())
 }
 
 /// Adds a sweep. It covers all anchors of an earlier one with the same selection.
@@ -171,19 +114,9 @@ fn enqueue(refolds: &mut RefoldsRow, new: Sweep, batch: &mut Batch<'_>) {
     refolds.sweeps.push_back(new);
 }
 
-/// The work of a group. One without a row has ranked consents by the first rule until now.
-fn refolds(batch: &Batch<'_>) -> Result<RefoldsRow, Error> {
-    if let Some(refolds) = batch.get(&Key::Refolds { group: batch.group() })? {
-        return Ok(refolds);
-    }
-    let range = KeyRange::stored_bytes(batch.group());
-    let mut refolds = RefoldsRow::default();
-    for (key, _) in batch.scan::<StoredBytesRow>(&range, Order::Ascending, usize::MAX)? {
-        if let Key::StoredBytes { workspace, .. } = key {
-            refolds.sweeps.push_back(new_sweep(workspace, Selection::DoubtfulGrants));
-        }
-    }
-    Ok(refolds)
+/// The revocations and the remaining work of the group.
+pub(super) fn refolds(batch: &Batch<'_>) -> Result<RefoldsRow, Error> {
+    Ok(batch.get(&Key::Refolds { group: batch.group() })?.unwrap_or_default())
 }
 
 fn new_sweep(workspace: WorkspaceId, selection: Selection) -> Sweep {
@@ -191,16 +124,11 @@ fn new_sweep(workspace: WorkspaceId, selection: Selection) -> Sweep {
 }
 
 /// Adds a fact to a source, or removes it. Returns false if the workspace has too many.
-fn revoke(
-    refolds: &mut RefoldsRow,
-    change: RevokeStatements,
-    reach: Reach,
-    batch: &mut Batch<'_>,
-) -> bool {
-    let RevokeStatements { workspace, source, fact, revoked } = change;
+fn revoke(refolds: &mut RefoldsRow, change: RevokeStatements, batch: &mut Batch<'_>) -> bool {
+    let RevokeStatements { workspace, scope, fact, revoked } = change;
     let sources = refolds.revoked.entry(workspace).or_default();
-    let was_revoked = sources.contains_key(&source);
-    let facts = &mut sources.entry(source.clone()).or_default().facts;
+    let was_revoked = sources.contains_key(&scope);
+    let facts = &mut sources.entry(scope.clone()).or_default().facts;
     match revoked {
         true => facts.insert(fact),
         false => facts.remove(&fact),
@@ -209,12 +137,13 @@ fn revoke(
     if sources.values().map(|revocation| revocation.facts.len()).sum::<usize>() > REVOCATIONS_MAX {
         return false;
     }
-    if was_revoked != sources.contains_key(&source) {
-        let is_whole = matches!(RevokedScope::parse(&source), RevokedScope::Statements(_));
-        if is_whole && reach == Reach::AlsoAnnotations {
-            enqueue(refolds, new_sweep(workspace, Selection::Annotations(source.clone())), batch);
+    if was_revoked != sources.contains_key(&scope) {
+        if let RevokedScope::Statements(source) = &scope
+            && source.starts_with(Annotation::SOURCE_PREFIX)
+        {
+            enqueue(refolds, new_sweep(workspace, Selection::Annotations(scope.clone())), batch);
         }
-        enqueue(refolds, new_sweep(workspace, Selection::Source(source)), batch);
+        enqueue(refolds, new_sweep(workspace, Selection::Source(scope)), batch);
     }
     refolds.revoked.retain(|_, sources| !sources.is_empty());
     true
@@ -229,7 +158,7 @@ fn advance(
     batch: &mut Batch<'_>,
 ) -> Result<bool, Error> {
     sweep.slot = sweep.slot.max(first.number());
-    let rules = reading(sweep.workspace, batch)?.unwrap_or_default();
+    let rules = reading(sweep.workspace, batch)?;
     let has_revoked = refolds.revoked.contains_key(&sweep.workspace);
     let known = sweep::Known { aliases: &rules.aliases, has_revoked };
     while !page.is_full() {
@@ -258,18 +187,17 @@ fn mark(
     sweep: &Sweep,
     rules: &ReadingRow,
     refolds: &mut RefoldsRow,
-) -> Result<bool, Error> {
-    if let Selection::Annotations(source) = &sweep.selection {
-        return Ok(annotations::sweep(interaction, sweep.workspace, source, refolds));
+) -> bool {
+    if let Selection::Annotations(scope) = &sweep.selection {
+        return annotations::sweep(interaction, sweep.workspace, scope, refolds);
     }
-    let Selection::Source(text) = &sweep.selection else { return Ok(false) };
-    let scope = RevokedScope::parse(text);
+    let Selection::Source(scope) = &sweep.selection else { return false };
     if scope.source() != interaction.source {
-        return Ok(false);
+        return false;
     }
     let before = interaction.flags;
-    flag_revoked(interaction, sweep.workspace, refolds, Some(rules))?;
-    let revocation = refolds.revoked.get_mut(&sweep.workspace).and_then(|all| all.get_mut(text));
+    flag_revoked(interaction, sweep.workspace, refolds, rules);
+    let revocation = refolds.revoked.get_mut(&sweep.workspace).and_then(|all| all.get_mut(scope));
     if let Some(revocation) = revocation.filter(|_| !interaction.message_id.is(MessageId::COPY)) {
         let is_taken_back = match scope {
             RevokedScope::Statements(_) => interaction.is_taken_back(),
@@ -279,9 +207,9 @@ fn mark(
             }
         };
         revocation.interactions += u64::from(is_taken_back);
-        revocation.refusals += indexed(interaction, Some(rules))?.0.refused().count() as u64;
+        revocation.refusals += indexed(interaction, rules).0.refused().count() as u64;
     }
-    Ok(interaction.flags != before)
+    interaction.flags != before
 }
 
 /// Gives an interaction the flags of the revocations in force.
@@ -289,16 +217,15 @@ pub(super) fn flag_revoked(
     interaction: &mut Interaction,
     workspace: WorkspaceId,
     refolds: &RefoldsRow,
-    rules: Option<&ReadingRow>,
-) -> Result<(), Error> {
+    rules: &ReadingRow,
+) {
     let flags = refolds.flags_of(workspace, interaction);
     interaction.flags.set(Flags::REVOKED, flags.contains(Flags::REVOKED));
     interaction.flags.set(Flags::OPT_OUT_REVOKED, false);
     // Most messages of such a period have no opt-out, and stay as they are.
     if flags.contains(Flags::OPT_OUT_REVOKED)
-        && indexed(interaction, rules)?.0.refused().next().is_some()
+        && indexed(interaction, rules).0.refused().next().is_some()
     {
         interaction.flags |= Flags::OPT_OUT_REVOKED;
     }
-    Ok(())
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use acquaint_profile::{Day, IdentifierId, StrandId};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{AddedInteractions, FactSections, FeedChange};
-use acquaint_storage::{Batch, Division, Error, Key, KeyRange, Order, Read};
+use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
 /// The cost at which a page ends. A scan and a row cost 1 each.
 const COST_MAX: usize = 2_048;
@@ -17,17 +17,13 @@ const COST_BYTES: usize = 1_024;
 const SCAN_ROWS: usize = 16;
 
 /// The cost and the changes of a command so far.
+#[derive(Default)]
 pub(super) struct Page {
-    pub(super) division: Division,
     cost: usize,
     changed: BTreeSet<AddedInteractions>,
 }
 
 impl Page {
-    pub(super) fn new(division: Division) -> Self {
-        Self { division, cost: 0, changed: BTreeSet::new() }
-    }
-
     pub(super) fn is_full(&self) -> bool {
         self.cost >= COST_MAX
     }

@@ -32,7 +32,8 @@ pub(crate) fn revise(
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let (mut refolds, mut page) = (refolds(batch)?, Page::new(output.division()));
+    let mut refolds = refolds(batch)?;
+    let mut page = Page::default();
     let mut strands = BTreeSet::new();
     // The first and the last revised key of each day.
     let mut days = BTreeMap::new();

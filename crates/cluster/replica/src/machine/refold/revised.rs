@@ -44,7 +44,7 @@ pub(super) fn advance(
                 true => strand.replace(sums, output, batch)?,
                 false => refolds.sweeps.push_back(sweep),
             }
-        } else if !anchor::refold(workspace, anchor, page, batch, |_| Ok(false))? {
+        } else if !anchor::refold(workspace, anchor, page, batch, |_| false)? {
             refolds.sweeps.push_front(sweep);
         }
     }

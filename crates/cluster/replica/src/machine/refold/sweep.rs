@@ -1,9 +1,8 @@
 //! The search for the anchors of a workspace that need a refold, in the order of their keys.
 
 use acquaint_profile::reading::Aliases;
-use acquaint_profile::rollup::Consent;
-use acquaint_profile::{Day, Flags, IdentifierId, StrandId, Timestamp, WorkspaceId};
-use acquaint_storage::row::{InteractionRow, RevokedScope, RollupRow, Selection, StrandRow, Sweep};
+use acquaint_profile::{Day, StrandId};
+use acquaint_storage::row::{RollupRow, Selection, StrandRow, Sweep};
 use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
 
 use super::page::Page;
@@ -51,16 +50,13 @@ pub(super) fn search(
             (&Key::Strand { anchor, .. }, Selection::Source(scope)) => {
                 let last = Key::Strand { slot, workspace, anchor, strand: StrandId([u8::MAX; 16]) };
                 let row: StrandRow = codec::decode(&row)?;
-                row.sources
-                    .contains_key(RevokedScope::parse(scope).source())
-                    .then_some((anchor, last))
+                row.sources.contains_key(scope.source()).then_some((anchor, last))
             }
             (&Key::Rollup { anchor, .. }, selection) => {
                 let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
                 let is_selected = match selection {
-                    Selection::Stories | Selection::Annotations(_) => true,
                     Selection::OptOuts => known.may_have_opt_out(&codec::decode(&row)?),
-                    _ => has_doubtful_grant(workspace, anchor, &codec::decode(&row)?, page, batch)?,
+                    _ => true,
                 };
                 is_selected.then_some((anchor, last))
             }
@@ -73,26 +69,4 @@ pub(super) fn search(
         }
     }
     Ok(())
-}
-
-/// Whether a grant has a doubtful time, or the same time as another interaction.
-fn has_doubtful_grant(
-    workspace: WorkspaceId,
-    anchor: IdentifierId,
-    row: &RollupRow,
-    page: &mut Page,
-    batch: &Batch<'_>,
-) -> Result<bool, Error> {
-    let consents = row.rollup.consents.entries.values();
-    for grant in consents.filter(|entry| entry.value != Consent::Refused) {
-        let (from, to) = (grant.time, Timestamp(grant.time.0.saturating_add(1)));
-        let range = KeyRange::interactions_between(workspace, &anchor, Some(from), Some(to));
-        let [(_, only)] = &page.scan(&range, batch)?[..] else {
-            return Ok(true);
-        };
-        if codec::decode::<InteractionRow>(only)?.interaction.flags.contains(Flags::TIME_DOUBTFUL) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }

@@ -27,7 +27,7 @@ use crate::transport::Lane;
 use crate::wire::claim::{CLAIM, Claim};
 
 /// The protocol versions that this program supports.
-pub(crate) const VERSIONS: RangeInclusive<u16> = 1..=1;
+pub(crate) const VERSIONS: RangeInclusive<u16> = 2..=2;
 
 /// The longest text in a handshake, except for reasons.
 pub(crate) const TEXT_BYTES_MAX: usize = 255;

@@ -116,7 +116,7 @@ fn reply_of(mut bytes: &[u8]) -> Result<Reply, HandshakeError> {
 fn what_is_said_is_heard() {
     assert_eq!(hello_of(&written_hello(&hello())).unwrap(), hello());
     let welcome =
-        Welcome { version: 1, node: NodeId(2), frame_bytes_max: 7, program: "0.2.0".to_string() };
+        Welcome { version: 1, node: NodeId(2), frame_bytes_max: 7, program: "1.2.3".to_string() };
     for reply in [
         Ok(welcome),
         Err(Refusal { code: RefusalCode::OtherNode, reason: "another one".to_string() }),

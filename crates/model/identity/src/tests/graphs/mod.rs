@@ -18,7 +18,6 @@ mod households;
 mod hubs;
 mod oracle;
 pub(super) mod random;
-mod released;
 mod removals;
 mod reported;
 mod run;

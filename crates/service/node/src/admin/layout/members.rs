@@ -9,7 +9,7 @@ use acquaint_consensus::NodeId;
 use acquaint_error::Error;
 use acquaint_storage::command::RegistryCommand;
 
-use super::survey::Survey;
+use super::survey::ClusterSurvey;
 use crate::Node;
 
 const PAUSE: Duration = Duration::from_millis(200);
@@ -28,7 +28,12 @@ impl Node {
     }
 
     /// Adds a node to the learners of all groups of the layout, or takes it out.
-    async fn set_reading(&self, survey: &Survey, node: NodeId, reads: bool) -> Result<(), Error> {
+    async fn set_reading(
+        &self,
+        survey: &ClusterSurvey,
+        node: NodeId,
+        reads: bool,
+    ) -> Result<(), Error> {
         let (mut row, mut is_changed) = (survey.current(), false);
         for hosts in row.groups.values_mut() {
             is_changed |= match reads {
@@ -64,7 +69,11 @@ impl Node {
     }
 
     /// Sets a layout without a node, and returns once other nodes have all its votes.
-    pub(crate) async fn take_share(&self, mut survey: Survey, node: NodeId) -> Result<(), Error> {
+    pub(crate) async fn take_share(
+        &self,
+        mut survey: ClusterSurvey,
+        node: NodeId,
+    ) -> Result<(), Error> {
         if survey.is_to_vote(node) {
             let mut nodes = survey.candidates(|other| survey.is_to_vote(other));
             nodes.retain(|one| one.id != node.0);

@@ -12,4 +12,4 @@ mod report;
 mod site;
 mod survey;
 
-pub(crate) use survey::{Survey, is_anchors};
+pub(crate) use survey::{ClusterSurvey, is_anchors};

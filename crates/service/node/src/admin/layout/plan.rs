@@ -7,12 +7,12 @@ use acquaint_api::cluster::{ApplyLayoutBody, LayoutBody, LayoutsBody, NodeRole, 
 use acquaint_consensus::NodeId;
 use acquaint_error::Error;
 use acquaint_placement::{self as placement, Replicas};
-use acquaint_replica::{layout_plan, proposals};
-use acquaint_storage::command::{LAYOUT_COMMANDS, RegistryCommand, RegistryOutcome};
+use acquaint_replica::layout_plan;
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 
 use super::report::id_of;
-use super::survey::Survey;
+use super::survey::ClusterSurvey;
 use crate::Node;
 
 const DEFAULT_REPLICAS: u16 = 3;
@@ -39,7 +39,6 @@ impl Node {
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
         self.check_is_cluster()?;
-        proposals::check_allowed(self.local.store(), LAYOUT_COMMANDS)?;
         let first = self.survey().await?;
         for (&node, member) in &first.nodes {
             if first.votes(node) > 0 && !member.draining {
@@ -92,7 +91,7 @@ impl Node {
     /// The successor of the layout, on these nodes. `purpose` completes "cannot" in a refusal.
     pub(super) async fn next_layout(
         &self,
-        survey: &mut Survey,
+        survey: &mut ClusterSurvey,
         nodes: Vec<placement::Node>,
         replicas: u16,
         purpose: &str,
@@ -126,7 +125,7 @@ impl Node {
     }
 }
 
-impl Survey {
+impl ClusterSurvey {
     /// The nodes of the next layout. A drained one is among them if it `stays`, or only reads.
     pub(super) fn candidates(&self, stays: impl Fn(NodeId) -> bool) -> Vec<placement::Node> {
         let fit = self.nodes.iter().filter(|&(&node, member)| {

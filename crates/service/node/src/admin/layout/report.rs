@@ -11,7 +11,7 @@ use acquaint_storage::{GroupId, codec};
 use data_encoding::HEXLOWER;
 use sha2::{Digest, Sha256};
 
-use super::survey::{Survey, is_anchors};
+use super::survey::{ClusterSurvey, is_anchors};
 
 /// The id of a layout. The limit of its transfers is no part of a review.
 pub(super) fn id_of(row: &LayoutRow) -> String {
@@ -19,7 +19,7 @@ pub(super) fn id_of(row: &LayoutRow) -> String {
     HEXLOWER.encode(&Sha256::digest(codec::encode(&row))[..6])
 }
 
-impl Survey {
+impl ClusterSurvey {
     /// The moves that bring a group to these hosts.
     pub(crate) fn moves(&self, group: GroupId, hosts: &Hosts) -> Vec<MoveBody> {
         let Some(state) = self.groups.get(&group) else { return Vec::new() };

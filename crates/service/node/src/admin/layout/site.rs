@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_consensus::NodeId;
 use acquaint_error::Error;
-use acquaint_replica::{proposals, site};
-use acquaint_storage::command::{LAYOUT_COMMANDS, RegistryCommand};
+use acquaint_replica::site;
+use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::SiteRow;
 
 use crate::Node;
@@ -13,11 +13,6 @@ use crate::Node;
 const PAUSE: Duration = Duration::from_millis(20);
 
 impl Node {
-    /// Whether all nodes know the commands and the requests of layouts.
-    pub(crate) fn knows_layouts(&self) -> Result<bool, Error> {
-        Ok(proposals::allowed(self.local.store())? >= LAYOUT_COMMANDS)
-    }
-
     /// Registers the site of this node, if the registry has another one.
     pub(crate) async fn announce_site(&self) -> Result<(), Error> {
         let (node, config) = (self.local.id().0, self.local.config());
@@ -27,7 +22,7 @@ impl Node {
             is_read_replica: config.cluster.read_replica,
         };
         let known = site(&self.local.store().view(), node)?;
-        if known.as_ref() != Some(&row) && self.knows_layouts()? {
+        if known.as_ref() != Some(&row) {
             // Only a removed node is refused, and its announcement reports that.
             self.local.register(RegistryCommand::SetSite { node, site: row }).await?;
         }
@@ -52,7 +47,7 @@ impl Node {
 
     /// Checks that the configuration of a node lets it vote.
     pub(crate) async fn check_may_vote(&self, node: NodeId) -> Result<(), Error> {
-        if self.knows_layouts()? && self.site_of(node).await?.is_read_replica {
+        if self.site_of(node).await?.is_read_replica {
             return Err(Error::conflict(format!(
                 "node {node} is a read replica: to let it vote, restart it with cluster.read_replica = false"
             )));

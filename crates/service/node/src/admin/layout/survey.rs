@@ -22,7 +22,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(5);
 const SIZE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The nodes and the groups of the cluster at one moment.
-pub(crate) struct Survey {
+pub(crate) struct ClusterSurvey {
     pub(crate) layout: Option<LayoutRow>,
     pub(crate) nodes: BTreeMap<NodeId, MemberRow>,
     pub(crate) sites: BTreeMap<NodeId, SiteRow>,
@@ -48,7 +48,7 @@ pub(super) fn ids(nodes: &BTreeSet<NodeId>) -> BTreeSet<u64> {
 
 impl Node {
     /// The cluster as this node knows it, without sizes. This waits for no other node.
-    pub(crate) fn own_survey(&self) -> Result<Survey, Error> {
+    pub(crate) fn own_survey(&self) -> Result<ClusterSurvey, Error> {
         let view = self.local.store().view();
         let (layout, nodes) = (layout(&view)?, BTreeMap::from_iter(members(&view)?));
         let (mut sites, mut groups) = (BTreeMap::new(), BTreeMap::new());
@@ -65,15 +65,12 @@ impl Node {
             };
             groups.insert(group.id(), GroupState { leader, members, followers, bytes: None });
         }
-        Ok(Survey { layout, nodes, sites, groups })
+        Ok(ClusterSurvey { layout, nodes, sites, groups })
     }
 
     /// The cluster as its leaders know it, without sizes. It includes each change of the registry
     /// that another node has acknowledged, if the leader responds.
-    pub(crate) async fn survey(&self) -> Result<Survey, Error> {
-        if !self.knows_layouts()? {
-            return self.own_survey();
-        }
+    pub(crate) async fn survey(&self) -> Result<ClusterSurvey, Error> {
         let mut asked = Vec::new();
         for group in self.local.groups() {
             asked.push(async move { (group.id(), group.locate().await) });
@@ -94,7 +91,7 @@ impl Node {
     }
 
     /// Adds the sizes of the groups whose hosts respond.
-    pub(super) async fn measure(&self, survey: &mut Survey) {
+    pub(super) async fn measure(&self, survey: &mut ClusterSurvey) {
         let mut asked = Vec::new();
         for &group in survey.groups.keys() {
             asked.push(tokio::time::timeout(SIZE_TIMEOUT, self.local.replica().group_bytes(group)));
@@ -106,7 +103,7 @@ impl Node {
     }
 }
 
-impl Survey {
+impl ClusterSurvey {
     /// The role of a node in the present groups.
     pub(crate) fn role(&self, node: NodeId) -> NodeRole {
         let is_placed = self.layout.is_some();

@@ -1,13 +1,7 @@
 //! The audience of a trigger follows consents and merges, and each entry gets its exit.
 
-use std::collections::BTreeMap;
-
 use acquaint_api::Service;
-use acquaint_experience_rows::HasExperience;
 use acquaint_node::{NodeService, Timestamp};
-use acquaint_storage::command::{LifecycleCommand, RegistryCommand, Trace};
-use acquaint_storage::row::{Audience, Standing, StandingsRow};
-use acquaint_storage::{Key, Read};
 use serde_json::{Value, json};
 
 use super::{AT, HOUR, Shop, consent, event, identify, now, refusal, typed};
@@ -193,48 +187,5 @@ async fn a_reader_with_the_purpose_learns_of_the_refusal() {
     let seen = reader.transitions(&typed(json!({"cursor": "start"})), AT).await.unwrap().changes;
     let seen = Vec::from_iter(seen.into_iter().map(|one| (one.profile_id, one.kind.as_str())));
     assert_eq!(seen, [(shop.id("ada").await, "exited")]);
-    shop.node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn standings_of_version_1_keep_their_bytes_and_get_their_exits() {
-    let mut shop = Shop::new().await;
-    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
-    let users = ["granted", "withdrawn", "never"];
-    shop.send(&[consent(users[0]), consent(users[1])]).await;
-    shop.send(&users.map(|user| tier(user, "gold"))).await;
-    let since = Some(Timestamp(now()));
-    shop.send(&[refusal(users[1])]).await;
-    shop.transitions().await;
-
-    // The earlier release knew three members, and nothing of the withdrawal.
-    shop.node.stop_workers().await;
-    let (local, workspace) = (&shop.node.local, caller(&shop.node).workspace);
-    let id = local.workspace(workspace).unwrap().experience().row.segments["gold"].id;
-    let standing = Standing { since, fired: since, audience: Audience::Unknown };
-    let row = StandingsRow { segments: BTreeMap::from([(id, standing)]), ..Default::default() };
-    let mut standings = Vec::new();
-    for user in users {
-        let profile: acquaint_profile::ProfileId = shop.id(user).await.parse().unwrap();
-        standings.push((profile.0, row.clone().into()));
-    }
-    let (profile, view) = (standings[0].0, local.store().view());
-    let after = acquaint_replica::last_transitions(workspace, &view).unwrap().unwrap().0;
-    drop(view);
-    let rows = Vec::new();
-    let blank = LifecycleCommand::Blank(workspace, vec![Trace::Standings(profile)]);
-    for command in [
-        RegistryCommand::RecordTransitions { workspace, after, rows, standings },
-        RegistryCommand::Lifecycle(blank),
-    ] {
-        local.register(command).await.unwrap();
-        let key = Key::Standings { workspace, profile };
-        assert_eq!(local.store().view().get_bytes(&key, |row| Ok(row[0])).unwrap(), Some(1));
-    }
-
-    shop = shop.restart(drop).await;
-    shop.until_told("audience exited!").await;
-    shop.send(&[refusal(users[0]), consent(users[2])]).await;
-    assert_eq!(shop.told().await, "audience entered!, audience exited!");
     shop.node.shutdown().await;
 }

@@ -4,7 +4,7 @@ use acquaint_api::imports::ImportRun;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Timestamp;
 use acquaint_profile::{Identifier, IdentifierId, Identifiers, strand_id};
-use acquaint_storage::command::{AnchorsCommand, Caused, IngestBatch, IngestMessage};
+use acquaint_storage::command::{AnchorsCommand, IngestBatch, IngestMessage};
 use acquaint_storage::row::{Causes, EntryRow, FeedChangeRow, PayloadRow};
 use acquaint_storage::{GroupId, KeyRange, Order, Read, Slot, codec};
 use serde_json::{Value, json};
@@ -30,12 +30,10 @@ impl Shop {
         else {
             panic!("no command")
         };
-        let Caused { command: AnchorsCommand::Ingest(mut batch), causes } =
-            codec::decode(&bytes).unwrap()
-        else {
+        let AnchorsCommand::Ingest(mut batches) = codec::decode(&bytes).unwrap() else {
             panic!("no messages")
         };
-        IngestMessage { causes: causes.at(0), ..batch.messages.remove(0) }
+        batches[0].messages.remove(0)
     }
 
     /// Stores the same for another user, as a node would whose link was cut for a minute.
@@ -50,7 +48,7 @@ impl Shop {
         message.strand = strand_id(&[message.anchor], one.trust, false);
         let group = self.node.local.slot_map().group_of(Slot::of(&message.anchor));
         let batch = IngestBatch { workspace: workspace.id, messages: vec![message] };
-        self.node.local.propose(group, &AnchorsCommand::Ingest(batch)).await.unwrap();
+        self.node.local.propose(group, &AnchorsCommand::Ingest(vec![batch])).await.unwrap();
         self.node.local.catch_up().await.unwrap();
     }
 

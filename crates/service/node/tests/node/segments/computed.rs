@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_access::{Caller, Scope};
+use acquaint_api::experience::ExperienceSettings;
 use acquaint_api::{ErrorCode, ProfileQuery, Service};
 use acquaint_node::NodeService;
 use serde_json::{Value, json};
@@ -30,7 +31,7 @@ async fn segments_and_stages_follow_a_definition_and_keep_it() {
     let (mut shop, views) = (Shop::new().await, json!({"did": "Viewed"}));
     shop.send(&[viewed("ada", now() - HOUR, "tents"), viewed("ada", now(), "skis")]).await;
     let when = json!({"computed": "top", "is": "tents"});
-    let stages = json!({"stage": [{"name": "camping", "when": when}]});
+    let stages = ExperienceSettings(json!({"stage": [{"name": "camping", "when": when}]}));
     let unknown = shop.put("campers", json!({"when": when})).await.unwrap_err();
     assert!(unknown.to_string().contains("/when/computed"), "{unknown}");
     assert!(shop.service.set_experience(&stages).await.is_err());
@@ -53,7 +54,7 @@ async fn segments_and_stages_follow_a_definition_and_keep_it() {
         assert!(refused.to_string().contains(user), "{refused}");
         shop.service.delete_segment(deleted).await.unwrap();
     }
-    shop.service.set_experience(&json!({})).await.unwrap();
+    shop.service.set_experience(&ExperienceSettings(json!({}))).await.unwrap();
     shop.service.delete_computed_trait("top").await.unwrap();
     assert_eq!(read(&shop.service, "ada").await["computed"], json!({}));
     shop.node.shutdown().await;

@@ -1,6 +1,6 @@
 //! A webhook gets only the triggers that are still true at each attempt.
 
-use acquaint_api::experience::SubscriptionRequest;
+use acquaint_api::changes::NewWebhookBody;
 use acquaint_node::Timestamp;
 use acquaint_storage::command::{RegistryCommand, WebhookReport};
 use acquaint_storage::row::WebhookFailure;
@@ -21,8 +21,8 @@ impl Hook {
     async fn new(shop: &Shop, faults: &[ProxyFault]) -> Self {
         shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
         let receiver = RecordingProxy::start(None, faults).await;
-        let request = SubscriptionRequest { url: receiver.host(), segments: vec!["*".into()] };
-        let created = shop.node.webhooks.subscribe_webhook(&caller(&shop.node), &request).await;
+        let request = NewWebhookBody { url: receiver.host(), segments: vec!["*".into()] };
+        let created = shop.node.webhooks.create_webhook(&caller(&shop.node), &request).await;
         Self { id: created.unwrap().webhook.id, receiver }
     }
 

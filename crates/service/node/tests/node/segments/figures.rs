@@ -1,18 +1,15 @@
-//! Figures and previews on a node: with time zones, un-merges, erasure, masks and an upgrade.
+//! Figures and previews on a node: with time zones, un-merges, erasure and masks.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use acquaint_access::{Caller, Scope};
-use acquaint_api::experience::MeasureBody;
-use acquaint_api::{ErrorCode, Service};
+use acquaint_api::Service;
+use acquaint_api::experience::{ExperienceSettings, MeasureBody};
 use acquaint_node::{NodeService, Timestamp};
-use acquaint_storage::command::{COMMANDS, EDITION_COMMANDS};
 use serde_json::{Value, json};
 
 use super::{AT, HOUR, Shop, event, identify, now, typed};
-use crate::cluster::Cluster;
-use crate::support::{caller, ingest, lookup};
+use crate::support::caller;
 
 const DAY: i64 = 24 * HOUR;
 
@@ -44,9 +41,16 @@ async fn revenue_has_the_days_of_its_zone_and_the_period_before() {
     assert!(in_utc["warnings"][0].as_str().unwrap().contains("whole day 2025-01-31 in UTC"));
     assert_eq!([&in_utc["groups"][0]["value"], &in_utc["groups"][1]["value"]], [100, -30]);
 
-    let error = shop.service.set_experience(&json!({"time_zone": "Berlin"})).await.unwrap_err();
+    let error = shop
+        .service
+        .set_experience(&ExperienceSettings(json!({"time_zone": "Berlin"})))
+        .await
+        .unwrap_err();
     assert!(error.to_string().contains("the nearest name is `Europe/Berlin`"), "{error}");
-    shop.service.set_experience(&json!({"time_zone": "Europe/Berlin"})).await.unwrap();
+    shop.service
+        .set_experience(&ExperienceSettings(json!({"time_zone": "Europe/Berlin"})))
+        .await
+        .unwrap();
     let local = measure(&shop, "revenue.net", february).await;
     assert_eq!([&local["timeZone"], &local["groups"][0]["key"]], ["Europe/Berlin", "2025-02"]);
     assert_eq!((&local["value"], local.get("warnings")), (&json!(70), None));
@@ -154,50 +158,4 @@ async fn a_preview_says_what_it_could_not_compare() {
     let page = masked.preview_segment(&typed(json!({"when": {"did": "Leson"}})), AT).await.unwrap();
     assert_eq!(page.warnings, ["no customer has the event `Leson`"]);
     shop.node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn the_sweep_after_an_upgrade_corrects_profiles_and_fires_nothing() {
-    let mut cluster = Cluster::start_with(1, [EDITION_COMMANDS - 1, COMMANDS, COMMANDS]).await;
-    let node = cluster.nodes[1].clone();
-    let service = NodeService::new(node.clone(), caller(&node));
-    let buyers = json!({"when": {"measure": "orders", "is": 2}, "trigger": {"backfill": true}});
-    service.put_segment("buyers", &typed(buyers)).await.unwrap();
-    let steps = ["Order Shipped", "Order Cancelled", "Order Completed"].into_iter().zip(1..);
-    let mut sent = Vec::from_iter(steps.map(|(name, ago)| {
-        event("ada", name, now() - ago * 1_000, json!({"order_id": 1, "total": 80}))
-    }));
-    sent.push(event("ada", "Invoice Paid", now(), json!({"total": 5})));
-    ingest(&node, &sent).await;
-    let revenue = async || {
-        json!(lookup(&node, "user_id:ada").await.unwrap())["orders"]["XXX"]["revenue"].clone()
-    };
-    assert_eq!(revenue().await, "0.00");
-    let refused = service.set_experience(&json!({"time_zone": "Asia/Tokyo"})).await.unwrap_err();
-    assert_eq!(refused.code(), ErrorCode::ClusterConflict);
-    for node in &cluster.nodes {
-        // A message that a node has not evaluated before the sweep is news.
-        node.local.catch_up().await.unwrap();
-        let own = NodeService::new(node.clone(), caller(node));
-        while own.segment("buyers", AT).await.unwrap().building.is_some() {}
-    }
-
-    cluster.restart(0, COMMANDS).await;
-    let begun = Instant::now();
-    let changes = loop {
-        let page = service.transitions(&typed(json!({"cursor": "start", "wait": 1})), AT).await;
-        if let Some(page) = page.ok().filter(|page| !page.changes.is_empty()) {
-            break page.changes;
-        }
-        assert!(begun.elapsed() < Duration::from_secs(90), "{:?}", node.workers());
-    };
-    assert_eq!(
-        Vec::from_iter(changes.iter().map(|one| (one.kind.as_str(), one.fired))),
-        [("entered", false)]
-    );
-    node.local.catch_up().await.unwrap();
-    assert_eq!(revenue().await, "85.00");
-    let compared = node.compare_states().await.unwrap();
-    assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
-    cluster.shutdown().await;
 }

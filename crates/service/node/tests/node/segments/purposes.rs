@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_access::{Caller, Scope};
+use acquaint_api::experience::ExperienceSettings;
 use acquaint_api::{ErrorCode, ProfileQuery, Service};
 use acquaint_node::NodeService;
 use serde_json::json;
@@ -100,7 +101,7 @@ async fn a_mask_holds_in_channels_descriptions_and_settings() {
     let says = "Like adalbert@shop.example, user_id:adalbert and (barnaby), call +49 170 1234567";
     shop.put("seen", json!({"says": says, "when": {"seen": true}})).await.unwrap();
     let stage = json!({"name": "own", "when": {"trait": "email", "is": "adalbert@shop.example"}});
-    shop.service.set_experience(&json!({"stage": [stage]})).await.unwrap();
+    shop.service.set_experience(&ExperienceSettings(json!({"stage": [stage]}))).await.unwrap();
     shop.settle().await;
     let scopes = Arc::new([Scope::ProfilesMasked].into());
     let masked = NodeService::new(shop.node.clone(), Caller { scopes, ..caller(&shop.node) });

@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use acquaint_api::imports::{ImportRun, ImportUndoRequest};
 use acquaint_api::{ProfileQuery, Service};
+use acquaint_customer_view::{Depth, ReadContext};
 use acquaint_experience_rows::HasExperience;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Timestamp;
-use acquaint_query::{Depth, Past, ReadContext};
+use acquaint_query::{Past, recorded_past, stored_past};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -71,9 +72,9 @@ impl Shop {
         for (user, depth) in USERS.iter().flat_map(|one| DEPTHS.map(|depth| (one, depth))) {
             let Ok(view) = context.profile(&key(&format!("user_id:{user}"))) else { continue };
             let folded = context.fold(&view).unwrap();
-            let recorded = context.recorded_past(&view, &folded, definitions, depth).unwrap();
+            let recorded = recorded_past(&context, &view, &folded, definitions, depth).unwrap();
             served += usize::from(folded.interactions_read() == 0);
-            let stored = context.past(&view, &folded, definitions, depth, |_| ()).unwrap();
+            let stored = stored_past(&context, &view, &folded, definitions, depth, |_| ()).unwrap();
             let [recorded, stored] = [recorded, stored].map(|past| results(&past, &context, at));
             assert_eq!(recorded, stored, "{when}: {user}");
         }
@@ -89,7 +90,8 @@ impl Shop {
             let context = ReadContext::for_derived_data(&self.node.local, &workspace).unwrap();
             for view in context.resolve(|resolver| resolver.profiles(None, 100)).unwrap() {
                 let folded = context.fold(&view).unwrap();
-                let past = context.past(&view, &folded, definitions, Depth::Notable, |_| ());
+                let past =
+                    stored_past(&context, &view, &folded, definitions, Depth::Notable, |_| ());
                 if context.is_customer(&view).unwrap()
                     && past.unwrap().customer().at(at).is_member(name)
                 {

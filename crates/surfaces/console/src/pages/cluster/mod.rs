@@ -6,8 +6,8 @@
 mod words;
 
 use acquaint_api::cluster::{
-    ClusterBody, LayoutBody, LayoutGroupBody, NodeBody, NodeRole, ReplicaBody, WorkerBody,
-    WorkerState,
+    ClusterBody, LayoutBody, LayoutGroupBody, NodeBody, NodeRole, ReplicaBody, TransferBody,
+    WorkerBody, WorkerState,
 };
 use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
@@ -23,7 +23,7 @@ const SILENT_MS_MAX: u64 = 3_000;
 const TECHNICAL: &str = "Technical name";
 const LAYOUT: &str = "Where the data is kept";
 
-pub(super) async fn page(service: &impl Service) -> Result<Page, ServiceError> {
+pub(super) async fn page(service: &dyn Service) -> Result<Page, ServiceError> {
     let (cluster, workers) = (service.cluster().await?, service.workers().await?);
     let layout = match cluster.layout {
         Some(_) => service.layout().await.map_or_else(
@@ -35,12 +35,9 @@ pub(super) async fn page(service: &impl Service) -> Result<Page, ServiceError> {
     Ok(Area::Cluster.page("Cluster", content(&cluster, &layout, &workers.workers)))
 }
 
-pub(super) async fn move_leader(
-    service: &impl Service,
-    form: &Fields,
-) -> Result<Url, ServiceError> {
+pub(super) async fn move_leader(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {
     let (group, node): (String, u64) = (form.required("group")?, form.required("node")?);
-    service.transfer_leader(&group, node).await?;
+    service.transfer_leader(&group, &TransferBody { to: node }).await?;
     Ok(Url::of("/cluster"))
 }
 

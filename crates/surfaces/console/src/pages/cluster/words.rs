@@ -26,7 +26,6 @@ const TASKS: &[(&str, &str)] = &[
     ("measure-gauges", "Report measures to monitoring"),
     ("membership", "Keep this server in the cluster"),
     ("refolder", "Recalculate profiles"),
-    ("refusal-sweep", "Pass refusals to the holders of their addresses"),
     ("retention", "Delete expired data"),
     ("scrub", "Clear deleted data from the files"),
     ("search-feeder", "Find the changes for the search"),

@@ -43,7 +43,7 @@ const VALIDITIES: [(&str, &str); 4] = [
 ];
 
 pub(crate) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -53,7 +53,7 @@ pub(crate) async fn page(
 }
 
 pub(crate) async fn create(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     form: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -65,7 +65,7 @@ pub(crate) async fn create(
     })
 }
 
-pub(crate) async fn revoke(service: &impl Service, form: &Fields) -> Result<Url, ServiceError> {
+pub(crate) async fn revoke(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {
     service.revoke_key(&form.required::<String>("id")?).await?;
     Ok(Url::of(PATH).with("revoked", "true"))
 }

@@ -17,7 +17,7 @@ use crate::view::{Url, card, counted, empty, minute, number, sentence, text};
 const ROTATION: RotateKeyBody = RotateKeyBody { overlap_seconds: 86_400 };
 
 pub(crate) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     id: &str,
     fields: &Fields,
@@ -27,7 +27,7 @@ pub(crate) async fn page(
 }
 
 pub(crate) async fn test(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     id: &str,
 ) -> Result<Page, ServiceError> {
@@ -41,7 +41,7 @@ pub(crate) async fn test(
 }
 
 pub(crate) async fn rotate(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     id: &str,
 ) -> Result<Page, ServiceError> {
@@ -49,18 +49,18 @@ pub(crate) async fn rotate(
     Ok(handover(viewer, "The webhook has a new secret", &new))
 }
 
-pub(crate) async fn resume(service: &impl Service, id: &str) -> Result<Url, ServiceError> {
+pub(crate) async fn resume(service: &dyn Service, id: &str) -> Result<Url, ServiceError> {
     service.replay_webhook(id).await?;
     Ok(Url::webhook(id, "").with("resumed", "true"))
 }
 
-pub(crate) async fn delete(service: &impl Service, id: &str) -> Result<Url, ServiceError> {
+pub(crate) async fn delete(service: &dyn Service, id: &str) -> Result<Url, ServiceError> {
     service.delete_webhook(id).await?;
     Ok(Url::of(PATH).with("deleted", "true"))
 }
 
 async fn show(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     id: &str,
     notice: Markup,

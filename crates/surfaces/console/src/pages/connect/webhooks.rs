@@ -1,7 +1,7 @@
 //! The list of webhooks, and the form for a new one.
 
-use acquaint_api::changes::{WebhookBody, WebhookSecretBody};
-use acquaint_api::experience::{SegmentState, SubscriptionRequest};
+use acquaint_api::changes::{NewWebhookBody, WebhookBody, WebhookSecretBody};
+use acquaint_api::experience::SegmentState;
 use acquaint_api::limits::WEBHOOK_URL_BYTES_MAX;
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
@@ -16,19 +16,19 @@ pub(super) const PATH: &str = "/connect/webhooks";
 const ALL_SEGMENTS: &str = "*";
 
 pub(crate) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
     let known = service.webhooks().await?.webhooks;
     let notice = fields.get("deleted").map(|_| success("The webhook is deleted."));
     // A link can choose the segment, but not the receiver.
-    let draft = SubscriptionRequest { url: String::new(), ..read(fields) };
+    let draft = NewWebhookBody { url: String::new(), ..read(fields) };
     Ok(list(service, viewer, &known, &draft, notice.unwrap_or_default()).await)
 }
 
 pub(crate) async fn create(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     form: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -37,7 +37,7 @@ pub(crate) async fn create(
     let is_same = |one: &WebhookBody| one.url == request.url && one.segments == request.segments;
     let created = match known.iter().any(is_same) {
         true => Err(invalid("this webhook exists already: its page can give it a new secret")),
-        false => service.subscribe_webhook(&request).await,
+        false => service.create_webhook(&request).await,
     };
     Ok(match created {
         Ok(new) => handover(viewer, "The webhook is ready", &new),
@@ -85,13 +85,13 @@ fn topic(segments: &[String]) -> String {
     }
 }
 
-fn read(form: &Fields) -> SubscriptionRequest {
+fn read(form: &Fields) -> NewWebhookBody {
     let segments = Vec::from_iter(form.text("segment"));
-    SubscriptionRequest { url: form.text("url").unwrap_or_default(), segments }
+    NewWebhookBody { url: form.text("url").unwrap_or_default(), segments }
 }
 
 /// The value and the label of each choice. Only a viewer who reads segments gets their names.
-async fn topics(service: &impl Service, chosen: &[String]) -> Vec<(String, String)> {
+async fn topics(service: &dyn Service, chosen: &[String]) -> Vec<(String, String)> {
     let all = service.segments(&ReadOptions::default()).await.unwrap_or_default().segments;
     let mut topics = vec![Vec::new(), vec![ALL_SEGMENTS.to_owned()]];
     let enabled = all.into_iter().filter(|one| one.state != SegmentState::Disabled);
@@ -103,10 +103,10 @@ async fn topics(service: &impl Service, chosen: &[String]) -> Vec<(String, Strin
 }
 
 async fn list(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     known: &[WebhookBody],
-    draft: &SubscriptionRequest,
+    draft: &NewWebhookBody,
     notice: Markup,
 ) -> Page {
     let topics = topics(service, &draft.segments).await;

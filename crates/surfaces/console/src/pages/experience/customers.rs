@@ -32,7 +32,7 @@ fn order(fields: &Fields) -> &str {
 }
 
 async fn read(
-    service: &impl Service,
+    service: &dyn Service,
     fields: &Fields,
     limit: usize,
     page: Option<String>,
@@ -44,14 +44,14 @@ async fn read(
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     fields: &Fields,
 ) -> Result<RankingBody, ServiceError> {
     read(service, fields, PAGE_CUSTOMERS, fields.text("page")).await
 }
 
 /// The list as CSV. It is cut at the limit only if the viewer has asked for the `first` ones.
-pub(crate) async fn file(service: &impl Service, fields: &Fields) -> Result<String, ServiceError> {
+pub(crate) async fn file(service: &dyn Service, fields: &Fields) -> Result<String, ServiceError> {
     let refuse = |code, reason: &str| {
         Err(ServiceError::refused(code, format!("cannot write the file: {reason}")))
     };
@@ -78,7 +78,7 @@ pub(crate) async fn file(service: &impl Service, fields: &Fields) -> Result<Stri
 }
 
 /// Stores the list as a new segment, and returns the address of its page.
-pub(crate) async fn save(service: &impl Service, form: &Fields) -> Result<Url, ServiceError> {
+pub(crate) async fn save(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {
     let refuse = |reason: &str| {
         let message = format!("cannot save the segment: {reason}");
         Err(ServiceError::refused(ErrorCode::InvalidRequest, message))

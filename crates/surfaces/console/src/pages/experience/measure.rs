@@ -32,7 +32,7 @@ pub(super) fn url(measure: &MeasureBody, fields: &Fields) -> Url {
 
 /// The page. `refusal` is the reason why its list was not saved as a segment.
 pub(crate) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
     refusal: Option<&ServiceError>,

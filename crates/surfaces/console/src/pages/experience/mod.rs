@@ -31,7 +31,7 @@ const HEADLINES: [&str; 3] = ["first_response", "fcr", "churn.buyers"];
 const BASICS: [&str; 3] = ["orders", "nps", "touches"];
 const COMMENTS_MAX: usize = 6;
 
-pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page, ServiceError> {
+pub(super) async fn page(service: &dyn Service, fields: &Fields) -> Result<Page, ServiceError> {
     let (query, at) = (measure::query(fields), ReadOptions::default());
     // Each read waits a moment for a node that is behind, so they wait together.
     let (segments, overview) =
@@ -100,7 +100,7 @@ fn controls(segments: &[SegmentBody], fields: &Fields) -> Markup {
 }
 
 async fn elsewhere(
-    service: &impl Service,
+    service: &dyn Service,
     overview: &Overview,
     fields: &Fields,
     undated: &Url,

@@ -152,7 +152,7 @@ pub(super) fn days(measure: &MeasureBody) -> Markup {
 
 /// The notice for a measure that has data only outside its period. `page` has no period.
 pub(super) async fn elsewhere(
-    service: &impl Service,
+    service: &dyn Service,
     measure: &MeasureBody,
     fields: &Fields,
     page: &Url,

@@ -44,9 +44,10 @@ impl Request {
     pub(crate) async fn respond(
         &self,
         step: ImportStep,
-        Session { service, viewer }: &Session<impl Service>,
+        Session { service, viewer }: &Session,
         fields: &Fields,
     ) -> Result<Response, ServiceError> {
+        let service = service.as_ref();
         let scope = match step {
             ImportStep::Choose | ImportStep::Upload => "ingest",
             ImportStep::Runs
@@ -70,7 +71,7 @@ impl Request {
 
     async fn upload(
         &self,
-        service: &impl Service,
+        service: &dyn Service,
         viewer: &Viewer,
     ) -> Result<Response, ServiceError> {
         let form::Form { name, bytes, fields } = form::read(&self.media_type, &self.body).await?;

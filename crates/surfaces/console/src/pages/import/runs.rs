@@ -25,7 +25,7 @@ pub(super) fn offer(viewer: &Viewer) -> Markup {
 }
 
 pub(super) async fn list(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Response, ServiceError> {

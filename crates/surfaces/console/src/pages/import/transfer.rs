@@ -28,7 +28,7 @@ pub(super) struct Run {
 impl Run {
     /// Begins the run of a preview. It sends no row, so the viewer has the id before it is needed.
     pub(super) async fn start(
-        service: &impl Service,
+        service: &dyn Service,
         upload: &Upload,
         form: &Fields,
     ) -> Result<Self, ServiceError> {
@@ -95,7 +95,7 @@ impl Run {
 }
 
 /// Creates the segment of a list. A later import with the same name adds to it.
-async fn define_segment(service: &impl Service, list: &List) -> Result<(), ServiceError> {
+async fn define_segment(service: &dyn Service, list: &List) -> Result<(), ServiceError> {
     let (name, when) = (list.name(), list.condition());
     let known = service.segments(&ReadOptions::default()).await?.segments;
     match known.iter().find(|one| one.name == name) {
@@ -132,7 +132,7 @@ fn outcome(progress: &Progress) -> Markup {
         }
         @for warning in progress.lost.warnings().into_iter().chain(of_removals) { p.notice.warn { (sentence(&warning)) } }
         @if progress.unmarked > 0 {
-            p.notice.warn { "Some rows cannot be undone, because a server needs an upgrade." }
+            p.notice.warn { "Some rows cannot be undone, because the key is public." }
         }
     }
 }

@@ -51,7 +51,7 @@ pub(super) fn confirm(viewer: &Viewer, fields: &Fields) -> Result<Response, Serv
 
 /// Takes one step.
 pub(super) async fn step(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     form: &Fields,
 ) -> Result<Response, ServiceError> {
@@ -80,7 +80,7 @@ pub(super) async fn step(
 }
 
 pub(super) async fn refusals(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Response, ServiceError> {

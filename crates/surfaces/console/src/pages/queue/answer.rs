@@ -63,7 +63,7 @@ pub(super) fn outcome(fields: &Fields) -> Markup {
     html! { p.notice.good tabindex="-1" autofocus { (message) } }
 }
 
-pub(crate) async fn store(service: &impl Service, form: &Fields) -> Result<Url, ServiceError> {
+pub(crate) async fn store(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {
     let customer: String = form.required("customer")?;
     let statements = match opt_outs::read(service, &customer, form).await? {
         Some(statements) => statements,

@@ -52,7 +52,7 @@ fn wording(queue: QueueName) -> Wording {
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
@@ -132,7 +132,7 @@ pub(super) fn overview(sizes: &[QueueSizeBody], opt_outs: Option<u64>) -> Markup
 }
 
 /// The customers who wait for a reply, as a tile among the figures of all customers.
-pub(super) async fn tile(service: &impl Service) -> Option<Markup> {
+pub(super) async fn tile(service: &dyn Service) -> Option<Markup> {
     let body = service.queues(&QueuesQuery::default(), &ReadOptions::default()).await.ok()?;
     let size = body.queues.iter().find(|size| size.name == QueueName::Waiting)?;
     let Wording { title, rule, .. } = wording(size.name);

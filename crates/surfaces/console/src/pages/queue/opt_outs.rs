@@ -26,14 +26,14 @@ pub(super) fn url() -> Url {
 }
 
 /// The number of customers, if the viewer may see the queue.
-pub(crate) async fn size(service: &impl Service, at: &ReadOptions) -> Option<u64> {
+pub(crate) async fn size(service: &dyn Service, at: &ReadOptions) -> Option<u64> {
     let mut query = OptOutsQuery::default();
     query.limit = Some(0);
     service.opt_outs(&query, at).await.ok().map(|body| body.customers)
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
     at: &ReadOptions,
@@ -127,7 +127,7 @@ fn forms(entry: &OptOutEntryBody, fields: &Fields) -> Markup {
 
 /// The statements of a form of this queue. None for another form.
 pub(super) async fn read(
-    service: &impl Service,
+    service: &dyn Service,
     customer: &str,
     form: &Fields,
 ) -> Result<Option<Vec<StatementRequest>>, ServiceError> {
@@ -143,7 +143,7 @@ pub(super) async fn read(
 
 /// An opt-out for each typed purpose. All are checked before the first is stored.
 async fn opt_outs(
-    service: &impl Service,
+    service: &dyn Service,
     customer: &str,
     form: &Fields,
 ) -> Result<Vec<StatementRequest>, ServiceError> {

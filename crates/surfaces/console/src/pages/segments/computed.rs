@@ -31,11 +31,7 @@ const OPERATORS: [(&str, &str); 11] = [
 /// The fields of a selection that have an input of their own. The others stay JSON.
 const SELECTION: [&str; 2] = ["did", "within"];
 
-pub(crate) async fn page(
-    service: &impl Service,
-    viewer: &Viewer,
-    fields: &Fields,
-) -> Outcome<Page> {
+pub(crate) async fn page(service: &dyn Service, viewer: &Viewer, fields: &Fields) -> Outcome<Page> {
     let at = read_options(fields);
     let traits = service.computed_traits(&at).await?.traits;
     let draft = match fields.get("edit") {
@@ -179,7 +175,7 @@ pub(crate) enum Saved {
 }
 
 /// Stores or deletes the trait of a form.
-pub(crate) async fn save(service: &impl Service, viewer: &Viewer, form: &Fields) -> Outcome<Saved> {
+pub(crate) async fn save(service: &dyn Service, viewer: &Viewer, form: &Fields) -> Outcome<Saved> {
     if let Some(name) = form.get("delete") {
         service.delete_computed_trait(name).await?;
         return Ok(Saved::Done(Url::of(PATH).with("stated", name)));
@@ -192,7 +188,7 @@ pub(crate) async fn save(service: &impl Service, viewer: &Viewer, form: &Fields)
             return Err(ServiceError::refused(ErrorCode::InvalidRequest, message));
         }
     }
-    let stored = service.put_checked_computed_trait(&name, &request(form)?).await?;
+    let stored = service.put_computed_trait(&name, &request(form)?).await?;
     let list = Url::of(PATH).with("stated", name.as_str());
     if stored.warnings.is_empty() {
         return Ok(Saved::Done(list));
@@ -205,5 +201,5 @@ pub(crate) async fn save(service: &impl Service, viewer: &Viewer, form: &Fields)
             .controls { a.button href=(list) { "Keep it" } }
         }
     };
-    Ok(Saved::Doubtful(Box::new(framed(viewer, warnings, &fields_of(stored.definition)))))
+    Ok(Saved::Doubtful(Box::new(framed(viewer, warnings, &fields_of(stored)))))
 }

@@ -38,11 +38,7 @@ const SENTENCE_CHARS_MAX: usize = 20_000;
 
 type Outcome<T> = Result<T, ServiceError>;
 
-pub(super) async fn list(
-    service: &impl Service,
-    viewer: &Viewer,
-    fields: &Fields,
-) -> Outcome<Page> {
+pub(super) async fn list(service: &dyn Service, viewer: &Viewer, fields: &Fields) -> Outcome<Page> {
     let mut segments = service.segments(&read_options(fields)).await?.segments;
     segments.sort_by_key(|one| one.state == SegmentState::Disabled);
     let content = html! {
@@ -81,7 +77,7 @@ pub(super) async fn list(
 }
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     name: &str,
     fields: &Fields,
@@ -211,7 +207,7 @@ fn typical_words(name: &str) -> String {
     }
 }
 
-pub(super) async fn change(service: &impl Service, name: &str, form: &Fields) -> Outcome<Url> {
+pub(super) async fn change(service: &dyn Service, name: &str, form: &Fields) -> Outcome<Url> {
     let next = match form.get("change") {
         Some("delete") => {
             service.delete_segment(name).await?;
@@ -230,7 +226,7 @@ pub(super) async fn change(service: &impl Service, name: &str, form: &Fields) ->
 
 /// The list of members as CSV. A file has no place for a mark, so an incomplete one is an error.
 pub(crate) async fn members_file(
-    service: &impl Service,
+    service: &dyn Service,
     name: &str,
     fields: &Fields,
 ) -> Outcome<String> {

@@ -11,11 +11,7 @@ use crate::pages::customer;
 use crate::request::Fields;
 use crate::view::{Url, empty, minute, name_text, options, spaced, text};
 
-pub(crate) async fn membership(
-    service: &impl Service,
-    key: &str,
-    fields: &Fields,
-) -> Outcome<Page> {
+pub(crate) async fn membership(service: &dyn Service, key: &str, fields: &Fields) -> Outcome<Page> {
     let at = ReadOptions::default();
     let profile = customer::read(service, key, at.clone()).await?;
     let mut segments = service.segments(&at).await?.segments;

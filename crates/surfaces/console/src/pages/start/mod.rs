@@ -13,7 +13,7 @@ use crate::request::Fields;
 use crate::view::{Url, heading};
 
 pub(super) async fn page(
-    service: &impl Service,
+    service: &dyn Service,
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {

@@ -42,7 +42,7 @@ pub(super) struct Found {
     pub(super) total: Option<u64>,
 }
 
-pub(super) async fn run(service: &impl Service, fields: &Fields) -> Result<Found, ServiceError> {
+pub(super) async fn run(service: &dyn Service, fields: &Fields) -> Result<Found, ServiceError> {
     let request = SearchRequest {
         query: fields.text("q").unwrap_or_default(),
         // Without words to match, the most active customers come first.
@@ -89,7 +89,7 @@ pub(super) fn page(fields: &Fields, results: Markup) -> Page {
     Area::Customers.page("Customers", content)
 }
 
-async fn look_up(service: &impl Service, query: &str, refusal: &ServiceError) -> Markup {
+async fn look_up(service: &dyn Service, query: &str, refusal: &ServiceError) -> Markup {
     if query.parse::<ProfileKey>().is_err() {
         return html! {
             p.notice {
@@ -110,7 +110,7 @@ async fn look_up(service: &impl Service, query: &str, refusal: &ServiceError) ->
 }
 
 /// The orders of each result. The search is of use without them, too.
-async fn orders(service: &impl Service, found: &SearchBody) -> Vec<LookupAnswer> {
+async fn orders(service: &dyn Service, found: &SearchBody) -> Vec<LookupAnswer> {
     if found.customers.is_empty() {
         return Vec::new();
     }

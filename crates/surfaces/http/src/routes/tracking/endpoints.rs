@@ -31,7 +31,6 @@ use crate::app::App;
 use crate::clients::Rank;
 use crate::failure::{Failure, TrackingFailure};
 use crate::request::{AttemptHeaders, attempt, body, extract};
-use crate::routes::imports::parse_run;
 
 /// The content that a tracking path accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -187,8 +186,7 @@ where
     let earlier = parameter("extends").map(|text| text.parse::<Position>()).transpose();
     let earlier = earlier
         .map_err(|error| Failure::new(ErrorCode::InvalidToken, format!("`extends`: {error}")))?;
-    let import_run = parameter("import_run").map(|text| parse_run(&text)).transpose()?;
-    let marked = import_run.map(|_| caller.marks_imports());
+    let import_run = parameter("import_run").map(|text| extract::import_run(&text)).transpose()?;
     let options = IngestOptions {
         ack: ack(&head.uri)?,
         source: None,
@@ -203,7 +201,7 @@ where
     }
     let source = app.metrics.sources.with_label_values(&[caller.label()]);
     source.inc_by(report.verdicts.len() as u64);
-    let Report { verdicts, position } = report;
+    let Report { verdicts, position, marked } = report;
     Ok(TrackingAnswer { success: true, verdicts, position, marked })
 }
 

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_api::changes::{DerivedChangesQuery, DerivedSections};
+use acquaint_api::changes::{ChangesQuery, DerivedSections};
 use acquaint_api::cluster::Consistency;
-use acquaint_api::profiles::{AssuredPreferences, PreferencesQuery};
+use acquaint_api::profiles::{PreferencesBody, PreferencesQuery};
 use acquaint_client::{CacheOptions, CacheSource, Client, PreferenceCache};
 use acquaint_testing::{Host, Server, ServerOptions, TOKEN, form_cluster};
 use futures::TryStreamExt;
@@ -51,7 +51,7 @@ async fn settled(
     cache: &PreferenceCache,
     node: &Server,
     is_right: impl Fn(&Value) -> bool,
-) -> AssuredPreferences {
+) -> PreferencesBody {
     let (began, mut strong): (_, PreferencesQuery) = (Instant::now(), options().query);
     strong.at.consistency = Some(Consistency::Strong);
     loop {
@@ -85,7 +85,7 @@ async fn the_cache_follows_every_change_and_the_loss_of_its_node() {
     call(node, "PUT /v1/segments/pro", json!({"when": {"group": "plan", "is": "pro"}})).await;
 
     let first_visit = settled(&cache, node, |own| own.get("id").is_none()).await;
-    assert_eq!(first_visit.body.segments, Some(Vec::new()));
+    assert_eq!(first_visit.segments, Some(Vec::new()));
     send(&[group("ada", json!({})), track("twin", "Product Viewed", json!({}))]).await;
     settled(&cache, node, |own| own["computed"]["views"] == 0).await;
     send(&[track("ada", "Product Viewed", json!({}))]).await;
@@ -107,7 +107,7 @@ async fn the_cache_follows_every_change_and_the_loss_of_its_node() {
     settled(&cache, node, |own| own["consents"][0]["granted"] == false).await;
     let stated = call(node, consent, json!({"granted": true})).await;
     cache.forget(ADA, &stated["position"].as_str().unwrap().parse().unwrap());
-    assert!(cache.get(ADA).await.preferences.body.consents[0].granted);
+    assert!(cache.get(ADA).await.preferences.consents[0].granted);
     settled(&cache, node, |own| own["consents"][0]["granted"] == true).await;
 
     followed.kill_nine();
@@ -120,8 +120,7 @@ async fn the_cache_follows_every_change_and_the_loss_of_its_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopped_store_gives_the_default_and_no_old_answer() {
     let node = Server::start(&ServerOptions::default()).await;
-    let mut query = DerivedChangesQuery::default();
-    query.sections = DerivedSections::ALL;
+    let query = ChangesQuery { derived: DerivedSections::ALL, ..ChangesQuery::default() };
     let mut pages = std::pin::pin!(client(&node).follow_changes(query));
     assert!(pages.try_next().await.unwrap().unwrap().changes.is_empty());
     call(&node, "PUT /v1/profiles/user_id:ada/consents/ads", json!({"granted": true})).await;
@@ -141,6 +140,6 @@ async fn a_stopped_store_gives_the_default_and_no_old_answer() {
     sleep(Duration::from_secs(3)).await;
     let late = cache.get(ADA).await;
     node.signal("CONT");
-    assert_eq!((late.source, late.preferences.body.consents.len()), (CacheSource::Default, 0));
+    assert_eq!((late.source, late.preferences.consents.len()), (CacheSource::Default, 0));
     settled(&cache, &node, |own| own["consents"][0]["granted"] == true).await;
 }

@@ -69,7 +69,7 @@ async fn with_colleagues() -> (Surface, [Value; 3]) {
 async fn only_a_reader_who_asks_hears_of_derived_changes() {
     let (surface, [ada, bob, cy]) = with_colleagues().await;
     let mut derived = Follower::start(&surface, "derived=segments,computed").await;
-    let mut released = Follower::start(&surface, "").await;
+    let mut plain = Follower::start(&surface, "").await;
 
     surface.batch(BASIC, &[track("cy", "Product Viewed", json!({}))]).await;
     let changes = derived.changes().await;
@@ -86,7 +86,7 @@ async fn only_a_reader_who_asks_hears_of_derived_changes() {
 
     surface.define_views("7d").await;
     assert_eq!(derived.changes().await, [json!({"kind": "everything", "old": [], "new": []})]);
-    let stored = released.changes().await;
+    let stored = plain.changes().await;
     assert!(!names(&stored, &ada, "seen") && !names(&stored, &cy, "segments"), "{stored:?}");
 
     // The plan goes with the one who has stated it.
@@ -109,9 +109,7 @@ async fn the_scope_for_changes_gives_only_ids_and_sections() {
             assert!(["kind", "old", "new", "sections"].contains(&name.as_str()), "{name}")
         });
     }
-    for (path, token) in
-        [("export", STOREFRONT), ("identity/changes", STOREFRONT), ("changes", READER)]
-    {
+    for (path, token) in [("export", STOREFRONT), ("changes", READER)] {
         assert_eq!(surface.ask(&format!("GET /v1/{path}"), token, "").await.status, 403, "{path}");
     }
     assert_eq!(surface.get("/v1/changes?derived=traits").await.status, 400);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use acquaint_api::profiles::ClaimedProfileBody;
+use acquaint_api::profiles::ProfileBody;
 use serde_json::{Value, json};
 
 use super::lasting::{PHONE, stop};
@@ -99,7 +99,7 @@ async fn lookup_subject_access_and_doctor_name_a_claim_until_it_is_settled() {
     for is_proved in [true, false] {
         let (surface, ann) = Surface::with_claim().await;
         let found = surface.get(&format!("/v1/profiles/{EMAIL}?interactions=5&verbose=true")).await;
-        let typed: ClaimedProfileBody = serde_json::from_str(&found.text).unwrap();
+        let typed: ProfileBody = serde_json::from_str(&found.text).unwrap();
         assert_eq!(typed.claimed_by, [ann.as_str()]);
         assert_eq!(serde_json::to_string(&typed).unwrap(), found.text);
         let card = surface.get(&format!("/v1/profiles/{EMAIL}/context")).await.text;

@@ -75,7 +75,7 @@ pub(super) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
     if is_solved && opened.is_some() {
         ticket.add_event(SOLVED, end, json!({"ticket_id": id}));
         if end.is_none() {
-            // Release 0.2.0 sent both steps, so the row has the id that it gave to the solution.
+            // The id is that of the solution alone. Stored rows have it, and must stay duplicates.
             ticket.stands_for = ticket.further.pop();
             ticket.message.insert("event".to_owned(), SOLVED.into());
         } else if let (None, Some(solution)) = (replied, ticket.further.last_mut()) {
@@ -93,8 +93,8 @@ pub(super) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
     Ok(())
 }
 
-/// The text from which the id of a further message is derived. Release 0.2.0 said nothing of the
-/// first response, and its rows must stay duplicates.
+/// The text from which the id of a further message is derived. It leaves out the mark of an
+/// unknown first response, so that a stored row without it is a duplicate.
 pub(crate) fn content_of(step: &Members) -> serde_json::Result<String> {
     if step.get("event").is_none_or(|event| event != SOLVED) {
         return serde_json::to_string(step);

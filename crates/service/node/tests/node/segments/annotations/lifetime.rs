@@ -6,7 +6,6 @@ use acquaint_api::tracking::{Message, Note, Recorded, Report, VerdictKind};
 use acquaint_error::Error;
 use acquaint_ingest::{IngestOptions, Occasion};
 use acquaint_node::Node;
-use acquaint_storage::command::{ANNOTATION_COMMANDS, COMMANDS};
 use serde_json::json;
 
 use super::{answers, chat, profile};
@@ -104,14 +103,8 @@ async fn an_export_has_it_and_no_sender_and_no_mixed_cluster() {
     let report = import(&shop.node, &exported.replace("-0.9", "-9")).await.unwrap();
     assert_eq!(report.verdicts[0].verdict, VerdictKind::Rejected);
 
-    let mut cluster = Cluster::start_with(1, [ANNOTATION_COMMANDS - 1, COMMANDS, COMMANDS]).await;
+    let cluster = Cluster::start(1).await;
     let node = cluster.nodes[1].clone();
-    let stored =
-        node.ingest.annotate(caller(&node).workspace, "small", Occasion::Live, answers(&shop.node));
-    assert!(matches!(stored.await, Err(Error::Unavailable { .. })));
-    assert!(matches!(import(&node, &exported).await, Err(Error::Unavailable { .. })));
-    cluster.restart(0, COMMANDS).await;
-    until("the upgrade", || node.ingest.takes_annotations()).await;
     import(&node, &exported).await.unwrap();
     assert_eq!(export(&node).await, exported);
     until("every replica", || cluster.nodes.iter().all(|one| traces(one) == 1)).await;

@@ -31,16 +31,12 @@ struct Answers {
     refusal: Option<Markup>,
 }
 
-pub(crate) async fn edit(service: &impl Service, viewer: &Viewer, name: &str) -> Outcome<Page> {
+pub(crate) async fn edit(service: &dyn Service, viewer: &Viewer, name: &str) -> Outcome<Page> {
     let fields = settings::fields_of(&service.segment(name, &ReadOptions::default()).await?);
     Ok(page(viewer, &fields, &Row::read(&fields)?, Answers::default()))
 }
 
-pub(crate) async fn form(
-    service: &impl Service,
-    viewer: &Viewer,
-    fields: &Fields,
-) -> Outcome<Page> {
+pub(crate) async fn form(service: &dyn Service, viewer: &Viewer, fields: &Fields) -> Outcome<Page> {
     let (root, mut answers) = (Row::read(fields)?, Answers::default());
     let wants = |part| fields.get("part").map_or(fields.get("do").is_some(), |one| one == part);
     if wants("count") {
@@ -53,7 +49,7 @@ pub(crate) async fn form(
     Ok(page(viewer, fields, &root, answers))
 }
 
-async fn count(service: &impl Service, root: &Row, fields: &Fields) -> Outcome<Markup> {
+async fn count(service: &dyn Service, root: &Row, fields: &Fields) -> Outcome<Markup> {
     let Ok(when) = root.condition(ROOT) else { return Ok(html! {}) };
     // With its own name, the node finds a segment that would depend on itself.
     let name = fields.text("edited").filter(|edited| fields.get("name") == Some(edited));
@@ -108,7 +104,7 @@ fn page(viewer: &Viewer, fields: &Fields, root: &Row, answers: Answers) -> Page 
     Area::Segments.page(title, content)
 }
 
-pub(crate) async fn save_segment(service: &impl Service, form: &Fields) -> Outcome<Url> {
+pub(crate) async fn save_segment(service: &dyn Service, form: &Fields) -> Outcome<Url> {
     let refuse = |message: String| ServiceError::refused(ErrorCode::InvalidRequest, message);
     let root = Row::read(form)?;
     let when = root.condition(ROOT).map_err(|Fault(advice)| refuse(advice))?;

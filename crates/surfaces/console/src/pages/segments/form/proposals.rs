@@ -39,7 +39,7 @@ fn list_id(parts: &[&str]) -> String {
     format!("list-{:x}", xxh3_64(parts.join("\n").as_bytes()))
 }
 
-pub(super) async fn read(service: &impl Service) -> Outcome<Markup> {
+pub(super) async fn read(service: &dyn Service) -> Outcome<Markup> {
     let at = ReadOptions::default();
     let (catalog, segments) = (service.catalog(&at).await?, service.segments(&at).await?.segments);
     Ok(html! { (overview(&catalog)) (lists(&catalog, &segments)) })

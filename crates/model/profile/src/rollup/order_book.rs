@@ -1,0 +1,167 @@
+//! The orders of a rollup by their ids, so that a lookup can join them without their interactions.
+//!
+//! - Each sender has its own book. Whose orders count is decided when the ledger is read, and no
+//!   sender displaces the entries of another.
+//! - A book keeps its newest entries. Older ones, and those without an id, are only added up.
+//! - Payments, shipments and deliveries have a limit of their own, so they displace no order.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{CURRENCIES_MAX, Purchases, Sample, Sender};
+use crate::reading::{OrderEntry, OrderStep, Reading};
+use crate::{Currency, Monoid, OrderRules, Orders, Settlement};
+
+/// The maximum number of entries of one sender that are joined by their order.
+pub const ORDER_ENTRIES_MAX: usize = 256;
+/// The same for the entries that only confirm an order.
+const CONFIRMATIONS_MAX: usize = 2 * ORDER_ENTRIES_MAX;
+/// The maximum number of senders of orders.
+pub const ORDER_SENDERS_MAX: usize = 32;
+
+/// The entries of all senders.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderBook {
+    books: BTreeMap<Sender, Book>,
+    /// Whether the book of a sender was dropped.
+    pub(crate) lacks_senders: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Book {
+    /// Sorted, oldest first.
+    entries: Vec<OrderEntry>,
+    sums: Sample<Currency, Purchases, CURRENCIES_MAX>,
+}
+
+impl Book {
+    fn new() -> Self {
+        Self { entries: Vec::new(), sums: Sample::empty() }
+    }
+
+    fn add_up(&mut self, entry: &OrderEntry) {
+        let amount = entry.amount.unwrap_or_default();
+        let purchases = match entry.step.plain() {
+            OrderStep::Placed => Purchases::order(amount, entry.time),
+            OrderStep::Refunded => Purchases::refunds(1, amount),
+            _ => return,
+        };
+        self.sums.add(entry.currency.unwrap_or(Currency::NONE), &purchases);
+    }
+
+    fn absorb(&mut self, other: Self) {
+        self.sums.absorb(other.sums);
+        self.entries.extend(other.entries);
+        self.entries.sort();
+        if self.entries.len() > ORDER_ENTRIES_MAX {
+            self.keep_newest(ORDER_ENTRIES_MAX, |step| !step.confirms());
+            self.keep_newest(CONFIRMATIONS_MAX, OrderStep::confirms);
+        }
+    }
+
+    fn keep_newest(&mut self, max: usize, is_limited: fn(OrderStep) -> bool) {
+        let count = self.entries.iter().filter(|entry| is_limited(entry.step)).count();
+        let limited = self.entries.extract_if(.., |entry| is_limited(entry.step));
+        for entry in Vec::from_iter(limited.take(count.saturating_sub(max))) {
+            self.sums.truncated = true;
+            self.add_up(&entry);
+        }
+    }
+}
+
+impl OrderBook {
+    /// The ledger of one interaction.
+    pub(super) fn of(reading: &Reading<'_>) -> Self {
+        let Some(mut entry) = reading.order_entry() else { return Self::default() };
+        let (status, mut book) = (reading.status_entry(), Book::new());
+        if entry.step.confirms() {
+            (entry.amount, entry.currency) = (None, None);
+        }
+        let is_needed = match entry.step {
+            OrderStep::Shipped | OrderStep::Delivered => true,
+            _ => Settlement::depends_on(&entry),
+        };
+        if !is_needed && status.is_none() {
+            return Self::default();
+        }
+        if entry.order.is_some() {
+            book.entries.extend(is_needed.then_some(entry).into_iter().chain(status));
+            book.entries.sort();
+        } else if status.is_none_or(|status| status.step.confirms()) {
+            book.add_up(&entry);
+        }
+        Self { books: [(Sender::of(reading), book)].into(), lacks_senders: false }
+    }
+
+    /// Whether it has nothing.
+    pub fn is_empty(&self) -> bool {
+        self.books.is_empty()
+    }
+
+    /// The number of its entries, and that of the senders and their currencies.
+    pub(super) fn size(&self) -> (usize, usize) {
+        let books = || self.books.values();
+        let entries = books().map(|book| book.entries.len()).sum();
+        (entries, books().map(|book| 1 + book.sums.entries.len()).sum())
+    }
+
+    /// Whether some totals are sums of messages, and not of orders.
+    pub(super) fn is_truncated(&self) -> bool {
+        self.lacks_senders || self.books.values().any(|book| book.sums.truncated)
+    }
+
+    /// Whether a server has placed an order.
+    pub(crate) fn has_server_order(&self) -> bool {
+        self.books.iter().filter(|(sender, _)| !sender.public).any(|(_, book)| {
+            book.entries.iter().any(|entry| entry.step.places())
+                || book.sums.entries.values().any(|sum| sum.orders > 0)
+        })
+    }
+
+    /// The totals by currency.
+    pub(crate) fn totals(&self, rules: &OrderRules<'_>) -> BTreeMap<Currency, Orders> {
+        let mut totals: BTreeMap<Currency, Orders> = BTreeMap::new();
+        let mut entries = Vec::new();
+        for (sender, book) in &self.books {
+            entries.extend(book.entries.iter().map(|entry| (sender, entry)));
+            for (currency, sum) in &book.sums.entries {
+                if rules.counts(sender) {
+                    totals.entry(*currency).or_default().counted.merge(sum);
+                } else if sum.orders > 0 {
+                    totals.entry(*currency).or_default().claimed += sum.orders;
+                }
+            }
+        }
+        entries.sort_by_key(|(sender, entry)| rules.key(sender, entry));
+        for order in entries.chunk_by(|a, b| rules.key(a.0, a.1) == rules.key(b.0, b.1)) {
+            Settlement::all(order, rules).iter().for_each(|one| one.add_to(&mut totals));
+        }
+        totals
+    }
+}
+
+impl Monoid for OrderBook {
+    fn empty() -> Self {
+        Self::default()
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.absorb(other.clone());
+    }
+
+    fn absorb(&mut self, other: Self) {
+        if self.is_empty() {
+            *self = other;
+            return;
+        }
+        self.lacks_senders |= other.lacks_senders;
+        for (sender, book) in other.books {
+            self.books.entry(sender).or_insert_with(Book::new).absorb(book);
+        }
+        while self.books.len() > ORDER_SENDERS_MAX {
+            self.books.pop_last();
+            self.lacks_senders = true;
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Builds stores from a sample that has got rows and log entries which no sample has.
+
+#![allow(clippy::unwrap_used)]
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_identity::{Contribution, EvidenceIdentifier, Rank};
+use acquaint_profile::{Interaction, Timestamp};
+use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
+use acquaint_storage::row::{EntryRow, InteractionRow, PayloadRow, PositionRow, StrandRow};
+use acquaint_storage::{GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot};
+use rocksdb::{DB, Options};
+use serde::Serialize;
+
+use super::tests::Sample;
+use crate::old::anchors::OldMessage;
+
+/// The variants of the old commands.
+const INGEST: u32 = 0;
+const FENCE: u32 = 8;
+
+fn value(body: &impl Serialize) -> Vec<u8> {
+    [vec![1, 0], bincode::serde::encode_to_vec(body, bincode::config::standard()).unwrap()].concat()
+}
+
+/// A sample with flat rows, and one of its revoked messages.
+struct Edited {
+    sample: Sample,
+    revoked: OldMessage,
+    /// The key of that message.
+    key: Vec<u8>,
+    group: GroupId,
+    last: PositionRow,
+}
+
+impl Edited {
+    fn new() -> Self {
+        let sample = Sample::of("e4eb9d30");
+        let (old, map) = sample.open();
+        let all = (0..Slot::COUNT).flat_map(|slot| old.interactions(slot, &[]).unwrap());
+        let (key, _, revoked) =
+            all.map(Result::unwrap).find(|(.., one)| !one.revoked_by.is_empty()).unwrap();
+        let group = map.group_of(Slot::of(&revoked.anchor));
+        let last = old.last(group).unwrap().unwrap();
+        Self { sample, revoked, key, group, last }
+    }
+
+    fn put(&self, family: &str, records: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>) {
+        let path = self.sample.data().join("db");
+        let families = DB::list_cf(&Options::default(), &path).unwrap();
+        let db = DB::open_cf(&Options::default(), &path, families).unwrap();
+        for (key, record) in records {
+            db.put_cf(db.cf_handle(family).unwrap(), key, record).unwrap();
+        }
+    }
+
+    fn append(&self, commands: Vec<Vec<u8>>) {
+        let entries = (self.last.index + 1..).zip(commands).map(|(index, command)| {
+            let key = [&self.group.number().to_be_bytes()[..], &index.to_be_bytes()].concat();
+            let position = PositionRow { index, ..self.last };
+            (key, value(&EntryRow { position, payload: PayloadRow::Command(command.into()) }))
+        });
+        self.put("log", entries);
+    }
+
+    /// Another message in the strand of the revoked one.
+    fn sibling(&self, id: &str, time: Timestamp) -> Interaction {
+        Interaction { message_id: id.parse().unwrap(), time, ..self.revoked.interaction.clone() }
+    }
+
+    fn contribution(&self, first_name: &str) -> Contribution {
+        let first_name = Some(first_name.to_owned());
+        Contribution { first_name, ..self.revoked.contribution.clone().unwrap() }
+    }
+
+    fn ingest(&self, id: &str, time: Timestamp) -> Vec<u8> {
+        let OldMessage { workspace, anchor, strand, interaction, .. } = &self.revoked;
+        let identifiers = vec![EvidenceIdentifier {
+            id: acquaint_identity::IdentifierId(anchor.0),
+            rank: Rank(0),
+            canonical: interaction.identifiers.anchor().value.clone(),
+        }];
+        let message =
+            (self.sibling(id, time), false, strand, anchor, identifiers, self.contribution("ada"));
+        value(&(INGEST, workspace, vec![message]))
+    }
+}
+
+#[test]
+fn a_message_stays_revoked_in_a_strand_beyond_the_limit_of_a_revocation() {
+    let edited = Edited::new();
+    let OldMessage { workspace, anchor, strand, interaction, revoked_by, .. } = &edited.revoked;
+    let row = |interaction, first_name, revoked_by| {
+        let contribution = edited.contribution(first_name);
+        value(&InteractionRow { interaction, strand: *strand, contribution, revoked_by })
+    };
+    let earlier = (1..=REVOKE_INTERACTIONS_MAX as i64).map(|number| {
+        let time = Timestamp(interaction.time.0 - number);
+        let id = format!("earlier-{number}");
+        let hash = InteractionId::of(MessageHash::of(&id), strand);
+        let key = [&edited.key[..23], &(time.0 as u64 ^ (1 << 63)).to_be_bytes(), &hash.0].concat();
+        (key, row(edited.sibling(&id, time), "ada", BTreeSet::new()))
+    });
+    let own = (edited.key.clone(), row(interaction.clone(), "mallory", revoked_by.clone()));
+    edited.put("data", earlier.chain([own]));
+
+    let store = edited.sample.new_store("new");
+    edited.sample.build(&store).unwrap();
+    let slot = Slot::of(anchor);
+    let key = Key::Strand { slot, workspace: *workspace, anchor: *anchor, strand: *strand };
+    let strand: StrandRow = store.view().get(&key).unwrap().unwrap();
+    let names = &strand.sources[&interaction.source].first_names;
+    assert!(names.contains_key("ada") && !names.contains_key("mallory"), "{names:?}");
+}
+
+#[test]
+fn the_log_stores_neither_a_duplicate_nor_a_message_behind_the_fence() {
+    let edited = Edited::new();
+    let OldMessage { workspace, anchor, interaction, .. } = &edited.revoked;
+    let at = |milliseconds| Timestamp(interaction.time.0 + milliseconds);
+    // The index of the registry, the time of the erasure, its suppressions, and no device.
+    let marks = BTreeMap::from([((workspace, anchor), (1_u64, (at(5), 0_u32, false)))]);
+    edited.append(vec![
+        edited.ingest("logged-before", at(1)),
+        value(&(FENCE, marks)),
+        edited.ingest("logged-fenced", at(2)),
+        edited.ingest("logged-after", at(6)),
+        edited.ingest("logged-after", at(7)),
+    ]);
+
+    let store = edited.sample.new_store("new");
+    edited.sample.build(&store).unwrap();
+    let range = KeyRange::interactions(*workspace, anchor);
+    let rows = store.view().scan::<InteractionRow>(&range, Order::Ascending, usize::MAX).unwrap();
+    let all =
+        rows.iter().map(|(_, row)| (row.interaction.message_id.as_str(), row.interaction.time));
+    let logged = Vec::from_iter(all.filter(|(id, _)| id.starts_with("logged-")));
+    assert_eq!(logged, [("logged-before", at(1)), ("logged-after", at(6))]);
+}
