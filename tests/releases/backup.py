@@ -31,7 +31,7 @@ def restored(node: Node, sample: Path, *flags: str) -> Iterator[None]:
     node.set_clock(CLOCK)
     source = ["--from", URL, "--key-file", KEY]
     node.command("backup", "verify", *source)
-    node.command("restore", *source, "--data-dir", "data", *flags)
+    node.command("restore", *source, "--config", "acquaint.toml", "--data-dir", "data", *flags)
     with node.running(CLOCK):
         wait_for_sweeps(node)
         yield

@@ -2,7 +2,7 @@
 
 import socket
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
@@ -11,6 +11,8 @@ from messages import login, order, send
 from node import Json, Node, archive, extract, until
 
 ZONES = ["a", "b", "c"]
+FILES = [f"{zone}/{name}" for zone in ZONES for name in ["acquaint.toml", "data"]]
+RECORDED = "2026-06-01T08:00:00Z"
 USERS = [f"shopper-{number}" for number in range(12)]
 # The registry stores the peer addresses, so a replay cannot choose free ones.
 CONFIG = """data_dir = "data"
@@ -52,8 +54,10 @@ def peer_addresses() -> Iterator[None]:
 
 
 @contextmanager
-def running(program: Path, folder: Path, clock: str) -> Iterator[list[Node]]:
-    nodes = [Node(program, folder / zone) for zone in ZONES]
+def running(
+    program: Path, folder: Path, clock: str, zones: Sequence[str] = ZONES
+) -> Iterator[list[Node]]:
+    nodes = [Node(program, folder / zone) for zone in zones]
     with peer_addresses(), ExitStack() as stack:
         for node in nodes:
             stack.enter_context(node.running(clock, health="live"))
@@ -71,39 +75,72 @@ def held(node: Node) -> list[str]:
     return sorted(one["group"] for one in groups if one["group"].startswith("anchors"))
 
 
+def configure(folder: Path, more: str = "") -> None:
+    for number, zone in enumerate(ZONES, 1):
+        (folder / zone).mkdir()
+        config = CONFIG.format(number=number, zone=zone)
+        (folder / zone / "acquaint.toml").write_text(config + more)
+
+
+def form(nodes: list[Node]) -> None:
+    first = nodes[0]
+    first.command("cluster", "init")
+    until("a ready node", first.is_ready)
+    for node in nodes[1:]:
+        node.command("cluster", "join", "--member", f"http://{first.address}")
+
+
+def place(nodes: list[Node], replicas: int) -> None:
+    """Gives each of the three anchors groups this many replicas, and so each node as many groups."""
+    apply(nodes[0], replicas)
+    until("moved groups", lambda: all(len(held(node)) == replicas for node in nodes))
+
+
+def converter(program: Path, folder: Path) -> Node:
+    """The program in the folder above those of the nodes."""
+    above = Node(program, folder)
+    above.set_clock(CLOCK)
+    above.environment["ACQUAINT_CONFIG"] = f"{ZONES[0]}/acquaint.toml"
+    return above
+
+
+def directories(zones: Sequence[str] = ZONES) -> list[str]:
+    return [f"{zone}/data" for zone in zones]
+
+
+@contextmanager
+def ready(program: Path, folder: Path, zones: Sequence[str] = ZONES) -> Iterator[list[Node]]:
+    with running(program, folder, CLOCK, zones) as nodes:
+        for node in nodes:
+            until("a ready node", node.is_ready)
+            node.settle()
+        yield nodes
+
+
 def record(program: Path, sample: Path) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         folder = Path(scratch)
-        for number, zone in enumerate(ZONES, 1):
-            (folder / zone).mkdir()
-            (folder / zone / "acquaint.toml").write_text(CONFIG.format(number=number, zone=zone))
-        with running(program, folder, "2026-06-01T08:00:00Z") as nodes:
+        configure(folder)
+        with running(program, folder, RECORDED) as nodes:
             first = nodes[0]
-            first.command("cluster", "init")
-            until("a ready node", first.is_ready)
-            for node in nodes[1:]:
-                node.command("cluster", "join", "--member", f"http://{first.address}")
+            form(nodes)
             send(first, "key-of-backend", *map(login, USERS))
-            apply(first, 2)
-            until("dropped groups", lambda: all(len(held(node)) == 2 for node in nodes))
+            place(nodes, 2)
             first.ok("PUT /v1/segments/buyers", {"when": {"did": "Order Completed"}})
             send(nodes[1], "key-of-backend", *(order(f"{one}-1", 2, one) for one in USERS[::2]))
             changes = "GET /v1/segments/changes?cursor=start"
             until("transitions", lambda: len(first.ok(changes)["changes"]) == len(USERS[::2]))
             for node in nodes:
                 node.settle()
-        files = [f"{zone}/{name}" for zone in ZONES for name in ["acquaint.toml", "data"]]
-        archive(folder, files, sample / "cluster.tar.gz")
+        archive(folder, FILES, sample / "cluster.tar.gz")
 
 
 @contextmanager
 def unpacked(program: Path, sample: Path) -> Iterator[list[Node]]:
     with tempfile.TemporaryDirectory() as folder:
         extract(sample / "cluster.tar.gz", Path(folder))
-        with running(program, Path(folder), CLOCK) as nodes:
-            for node in nodes:
-                until("a ready node", node.is_ready)
-                node.settle()
+        converter(program, Path(folder)).command("convert", *directories())
+        with ready(program, Path(folder)) as nodes:
             yield nodes
 
 
@@ -134,8 +171,7 @@ def change(nodes: list[Node]) -> Iterator[str]:
         if held(node) != sorted(name for name in names if name.startswith("anchors")):
             yield f"node {number} holds {held(node)}, and the layout gives it {names}"
     before = nodes[0].ok(EXPORT)
-    apply(nodes[0], 3)
-    until("a third replica", lambda: all(len(held(node)) == 3 for node in nodes))
+    place(nodes, 3)
     for zone, node in zip(ZONES, nodes, strict=True):
         if node.ok(EXPORT) != before:
             yield f"the export in {zone} differs after a new layout"

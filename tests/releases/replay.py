@@ -18,9 +18,9 @@ import layout
 import model
 import surface
 from answers import CLOCK, ask, by_name, differences, unexplained, wait_for_sweeps
-from node import HERE, Json, Node, extract, until
+from node import HERE, Json, Node, extract
 
-# Its data is converted at the start.
+# Its exports have no facts.
 FIRST_RELEASE = "25b63bb"
 # Schemas of the OpenAPI document that a later release names differently. The JSON is the same.
 RENAMED = {
@@ -46,6 +46,12 @@ REMOVED = {
 
 def read_lines(path: Path) -> list[Json]:
     return [json.loads(line) for line in path.read_text().splitlines() if line]
+
+
+def released_names(sample: Path) -> set[str]:
+    """The names that must still exist. Only the sample of the latest release lists them."""
+    file = sample / "surface.txt"
+    return set(file.read_text().splitlines()) - REMOVED if file.exists() else set()
 
 
 @contextmanager
@@ -76,14 +82,15 @@ def replay(program: Path, sample: Path) -> list[str]:
     export = by_name(read_lines(sample / "export.ndjson"))
     with unpacked(program, sample) as node:
         if sample.name == FIRST_RELEASE:
-            with node.running(CLOCK):
-                facts = node.ok("GET /v1/facts")["facts"]
+            update_rules(node)
+        # The first start converts the data.
+        with node.running(CLOCK):
+            facts = node.ok("GET /v1/facts")["facts"]
         problems = [f"unreadable row: {row}" for row in node.rows() if is_unreadable(row)]
         with node.running(CLOCK):
             wait_for_sweeps(node)
-            commands = commands_of(node)
             problems += fired_by_upgrade(node, sample)
-            names = set((sample / "surface.txt").read_text().splitlines()) - REMOVED
+            names = released_names(sample)
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
             compare("export", export, exported(node))
             for question in read_lines(sample / "answers.ndjson"):
@@ -112,8 +119,6 @@ def replay(program: Path, sample: Path) -> list[str]:
                     compare(f"imported: {question['name']}", question["answer"], now)
     if (sample / "cluster.tar.gz").exists():
         with layout.unpacked(program, sample) as nodes:
-            # The sweeps of a cluster begin only with the newest commands.
-            until("new commands", lambda: all(commands_of(one) == commands for one in nodes))
             for one in nodes:
                 wait_for_sweeps(one)
             for question in read_lines(sample / "cluster.ndjson"):
@@ -128,10 +133,6 @@ def exported(node: Node) -> Json:
     return by_name([json.loads(line) for line in node.command("export").split("\n") if line])
 
 
-def commands_of(node: Node) -> int:
-    return node.ok("GET /v1/cluster")["commands"]
-
-
 def fired_by_upgrade(node: Node, sample: Path) -> list[str]:
     """The transitions that have fired, except those that a recorded answer lists, as of `gold`."""
     recorded = (sample / "answers.ndjson").read_text()
@@ -140,8 +141,17 @@ def fired_by_upgrade(node: Node, sample: Path) -> list[str]:
     return [f"fired: {one}" for one in fired if json.dumps(one["id"]) not in recorded]
 
 
+def update_rules(node: Node) -> None:
+    """The steps of the changelog for a rules file of the first release."""
+    file = node.folder / "identity.toml"
+    text = re.sub(r"(?m)^nicknames .*$", "", file.read_text())
+    for old, new in [("_things", "_assets"), ("_nodes_", "_vertices_"), ("operator_", "staff_")]:
+        text = text.replace(old, new)
+    file.write_text(text)
+
+
 def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:
-    """The steps of docs/operating/upgrade-older.md for an export of the first release."""
+    """The steps of docs/operating/upgrade.md for an export of the first release."""
     config = node.folder / "acquaint.toml"
     text = config.read_text().replace('"export"', '"export", "restore"')
     config.write_text(text.replace("region =", "login_addresses = false\nregion ="))
