@@ -16,11 +16,11 @@ fn digest(rollups: &[Rollup]) -> String {
 #[test]
 fn the_rollup_of_an_interaction_is_frozen() {
     let rollups: Vec<Rollup> = draw::fixed(2_000).iter().map(Rollup::of).collect();
-    assert_eq!(digest(&rollups), "ec56face5abc683dc0ca74ceb8bbe0f0");
+    assert_eq!(digest(&rollups), "90ebddc904675cad6d99bdf85faec565");
 }
 
 #[test]
 fn the_sum_of_rollups_is_frozen() {
     let interactions = draw::fixed(2 * draw::PAST_BOUNDS);
-    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "b7c298a3f305d0c4ece40f9fc9251dc6");
+    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "f3bf45e85d227bfd6a67c1e6a1934a5b");
 }

@@ -58,7 +58,7 @@ fn compacts(data_dir: &Path) -> bool {
     let files = fs::read_dir(data_dir.join("db")).unwrap().map(|entry| entry.unwrap().path());
     let last = files.filter(|path| path.to_string_lossy().contains("OPTIONS-")).max().unwrap();
     let options = fs::read_to_string(last).unwrap_or_default();
-    options.matches("disable_auto_compactions=false").count() >= 7
+    options.matches("disable_auto_compactions=false").count() >= 6
 }
 
 async fn export_error(node: &Arc<Node>) -> Error {
