@@ -15,7 +15,7 @@ run="$cargo test --profile measure --locked --package acquaint-features --packag
 
 tests="$($run -- --list)" || exit 1
 properties="$(echo "$tests" | sed -n 's/^\(tests::graphs::.*\): test$/\1/p' |
-    grep -v -e '::found::' -e '::released::' |
+    grep -v -e '::found::' |
     grep -e "${GRAPHS_ONLY:-}")"
 count="$(echo "$properties" | wc -l)"
 export ACQUAINT_TEST_GRAPHS="$(((graphs + count - 1) / count))"

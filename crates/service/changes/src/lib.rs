@@ -438,7 +438,7 @@ fn everything(reason: AllChanged) -> ChangeBody {
         AllChanged::Rules(_) => Some(ChangeCause::Rules),
         AllChanged::OrderSources => Some(ChangeCause::OrderSources),
         AllChanged::TooMany => Some(ChangeCause::TooMany),
-        // Released clients cannot parse a page with a cause that they do not know.
+        // The API has no cause for these: no data has changed, only what a reader sees of it.
         AllChanged::Policy | AllChanged::ConsentPurposes => None,
     };
     ChangeBody { kind: ChangeKind::Everything, ..ChangeBody::new(Vec::new(), Vec::new(), cause) }

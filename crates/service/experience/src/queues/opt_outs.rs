@@ -1,4 +1,4 @@
-//! The queue of possible opt-outs. It has a route of its own: released clients know three queues.
+//! The queue of possible opt-outs, which has a route of its own.
 
 use std::sync::Arc;
 

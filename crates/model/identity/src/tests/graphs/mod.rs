@@ -5,7 +5,7 @@
 //!   found ([`coverage`]), an independent oracle finds every stored refusal and no second login
 //!   without a reason ([`oracle`]), and no public key changes the customers of servers
 //!   ([`attacks`]).
-//! - Every test here except those in [`found`] and [`released`] is a property.
+//! - Every test here except those in [`found`] is a property.
 //!   `make graphs GRAPHS=100000` distributes this number of scripts over them.
 
 mod attacks;
