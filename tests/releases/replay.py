@@ -24,24 +24,31 @@ from node import HERE, Json, Node, extract
 FIRST_RELEASE = "25b63bb"
 # Schemas of the OpenAPI document that a later release names differently. The JSON is the same.
 RENAMED = {
-    "schema ExportLine.interaction.profileId": "schema ExportLineInteraction.profileId",
-    "schema ExportedFact": "schema FactBody",
-    "schema SafeguardFactBody": "schema FactBody",
-    "schema SafeguardFactBody.author": "schema FactBody.author",
-    "schema SafeguardFactBody.id": "schema FactBody.id",
-    "schema SafeguardFactBody.kind": "schema FactBody.kind",
-    "schema SafeguardFactBody.reason": "schema FactBody.reason",
-    "schema SafeguardFactBody.safeguard": "schema FactBody.safeguard",
-    "schema SafeguardFactBody.time": "schema FactBody.time",
-    "schema SafeguardKind": "schema FactBody.kind",
-    "schema SafeguardKind = safeguard": "schema FactBody.kind = safeguard",
-    "schema TrackingBody": "schema TrackMessage",
+    "DerivedChange": "ChangeBody",
+    "DerivedChangesBody": "ChangesBody",
+    "DoctorReport": "DoctorBody",
+    "ExportedFact": "FactBody",
+    "FactEffectBody": "PreviewBody",
+    "ReloadReport": "ReloadBody",
+    "SafeguardFactBody": "FactBody",
+    "SafeguardKind": "FactBody.kind",
+    "SourcesReport": "SourcesBody",
 }
-# Names that have left the document on purpose.
-REMOVED = {
-    # Every export has its safeguards. The parameter is still accepted, and has no effect.
+# Names that went on purpose, each with its flags, parameters or members. The changelog has them.
+REMOVED = (
+    "command acquaint identity changes",
+    "metric acquaint_answer_cache_refreshes_total",
+    "metric acquaint_apply_microseconds_total",
+    "metric acquaint_ingest_cohort_requests_total",
+    "metric acquaint_prepared_entries_total",
+    "metric acquaint_proposals_microseconds_total",
     "route GET /v1/export safeguards",
-}
+    "route GET /v1/identity/changes",
+    "schema ProfileChangeBody",
+    "schema ProfileChangesBody",
+    "schema Section",
+    "setting ingest.cohort_wait_ms_max",
+)
 
 
 def read_lines(path: Path) -> list[Json]:
@@ -51,7 +58,11 @@ def read_lines(path: Path) -> list[Json]:
 def released_names(sample: Path) -> set[str]:
     """The names that must still exist. Only the sample of the latest release lists them."""
     file = sample / "surface.txt"
-    return set(file.read_text().splitlines()) - REMOVED if file.exists() else set()
+    names = file.read_text().splitlines() if file.exists() else []
+    removed = tuple(name + separator for name in REMOVED for separator in " .")
+    kept = (name for name in names if not f"{name} ".startswith(removed))
+    schema = re.compile(r"(?<=^schema )\w+")
+    return {schema.sub(lambda old: RENAMED.get(old[0], old[0]), name) for name in kept}
 
 
 @contextmanager
@@ -90,8 +101,7 @@ def replay(program: Path, sample: Path) -> list[str]:
         with node.running(CLOCK):
             wait_for_sweeps(node)
             problems += fired_by_upgrade(node, sample)
-            names = released_names(sample)
-            gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
+            gone = released_names(sample) - set(surface.names(node))
             compare("export", export, exported(node))
             for question in read_lines(sample / "answers.ndjson"):
                 compare(question["name"], question["answer"], ask(node, question))
