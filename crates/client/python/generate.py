@@ -63,6 +63,7 @@ ROUTES = (
     ("post", "/v1/imports/{run}/undo"),
     ("get", "/v1/imports/{run}/refusals"),
     ("get", "/v1/imports"),
+    ("get", "/v1/changes"),
     ("post", "/v1/webhooks"),
     ("post", "/v1/batch"),
 )

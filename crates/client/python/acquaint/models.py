@@ -254,6 +254,30 @@ class CatalogValueBody(TypedDict):
     value: Any  # A text, a number, true or false.
 
 
+class _ChangeBody(TypedDict):
+    kind: ChangeKind  # The kind of the change.
+    new: list[str]  # The new profile ids.
+    old: list[str]  # The previous profile ids.
+
+
+class ChangeBody(_ChangeBody, total=False):
+    """A change of one customer, or of several who have exchanged identifiers."""
+
+    cause: Optional[ChangeCause]
+    fact: Optional[str]  # The id of the fact that an operator stated or undid.
+    sampleMessageIds: list[str]
+    sections: list[str]
+
+
+class ChangesBody(TypedDict):
+    """A page of changes."""
+
+    changes: list[ChangeBody]  # The changes.
+    cursor: str  # The cursor of the next page.
+    more: bool  # Whether the reader is not up to date yet.
+    position: str  # The position of the page.
+
+
 class ClaimedConsent(TypedDict):
     """A consent from a public key."""
 
@@ -448,8 +472,8 @@ class ConversationsPage(_ConversationsPage, total=False):
     claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
-    tally: TallyBody
-    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
+    tally: TallyBody  # With `tally`, the count and the sums of all pages.
+    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -543,30 +567,6 @@ class DeliveryBody(_DeliveryBody, total=False):
     """An attempt to send a message to a webhook."""
 
     error: Optional[str]  # The reason of the failure.
-
-
-class _ChangeBody(TypedDict):
-    kind: ChangeKind  # The kind of the change.
-    new: list[str]  # The new profile ids.
-    old: list[str]  # The previous profile ids.
-
-
-class ChangeBody(_ChangeBody, total=False):
-    """A change that can also name derived sections."""
-
-    cause: Optional[ChangeCause]
-    fact: Optional[str]  # The id of the fact that an operator stated or undid.
-    sampleMessageIds: list[str]
-    sections: list[str]
-
-
-class ChangesBody(TypedDict):
-    """A page of changes that can also name derived sections."""
-
-    changes: list[ChangeBody]  # The changes.
-    cursor: str  # The cursor of the next page.
-    more: bool  # Whether the reader is not up to date yet.
-    position: str  # The position of the page.
 
 
 class _DuplicateBody(TypedDict):
@@ -1200,8 +1200,8 @@ class MattersPage(_MattersPage, total=False):
     claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
-    tally: TallyBody
-    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
+    tally: TallyBody  # With `tally`, the count and the sums of all pages.
+    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -1432,8 +1432,8 @@ class OrdersPage(_OrdersPage, total=False):
     claims: list[str]
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
-    tally: TallyBody
-    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
+    tally: TallyBody  # With `tally`, the count and the sums of all pages.
+    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -1635,7 +1635,7 @@ class ProfileBody(_ProfileBody, total=False):
     stage: Optional[StageBody]
     story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
-    timeZone: str  # With the story, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # With the story, the time zone of the workspace, unless it is UTC.
     traitRules: dict[str, TraitRuleBody]
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
@@ -2078,8 +2078,8 @@ class TimelinePage(_TimelinePage, total=False):
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     older: Optional[str]
     ownMessagesOnly: bool
-    tally: TallyBody
-    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
+    tally: TallyBody  # With `tally`, the count and the sums of all pages.
+    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 

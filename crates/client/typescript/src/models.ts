@@ -387,6 +387,25 @@ export interface components {
             /** @description A text, a number, true or false. */
             value: unknown;
         };
+        /** @description A change of one customer, or of several who have exchanged identifiers. */
+        ChangeBody: {
+            cause?: components["schemas"]["ChangeCause"] | null;
+            /** @description The id of the fact that an operator stated or undid. */
+            fact?: string | null;
+            /** @description The kind of the change. */
+            kind: components["schemas"]["ChangeKind"];
+            /** @description The new profile ids. An id in both lists has not changed. */
+            new: string[];
+            /** @description The previous profile ids. */
+            old: string[];
+            /** @description The ids of some messages that changed the identity, if they are still stored. */
+            sampleMessageIds?: string[];
+            /**
+             * @description The sections that differ in an updated profile; with `derived` also `segments`, `computed`
+             *     and `accounts`. If there are none, any can differ.
+             */
+            sections?: string[];
+        };
         /**
          * @description The cause of a change.
          * @enum {string}
@@ -397,6 +416,22 @@ export interface components {
          * @enum {string}
          */
         ChangeKind: "created" | "updated" | "renamed" | "merged" | "split" | "regrouped" | "gone" | "everything";
+        /**
+         * @description A page of changes.
+         *
+         *     Changes of one customer are in the order in which they happened. Several updates of a profile
+         *     can be one change.
+         */
+        ChangesBody: {
+            /** @description The changes. */
+            changes: components["schemas"]["ChangeBody"][];
+            /** @description The cursor of the next page. */
+            cursor: string;
+            /** @description Whether the reader is not up to date yet. Such a page can be empty. */
+            more: boolean;
+            /** @description The position of the page. Reads with it as `after` include the changes, on every node. */
+            position: string;
+        };
         /** @description A consent from a public key. It has no effect, because a trusted message states the opposite. */
         ClaimedConsent: {
             /** @description Whether the consent is granted. */
@@ -657,9 +692,10 @@ export interface components {
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
             /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
-            timeZone?: string;
+            timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -807,36 +843,6 @@ export interface components {
             kind: string;
             /** @description The time at which it began. */
             time: string;
-        };
-        /** @description A change that can also name derived sections. */
-        ChangeBody: {
-            cause?: components["schemas"]["ChangeCause"] | null;
-            /** @description The id of the fact that an operator stated or undid. */
-            fact?: string | null;
-            /** @description The kind of the change. */
-            kind: components["schemas"]["ChangeKind"];
-            /** @description The new profile ids. An id in both lists has not changed. */
-            new: string[];
-            /** @description The previous profile ids. */
-            old: string[];
-            /** @description The ids of some messages that changed the identity, if they are still stored. */
-            sampleMessageIds?: string[];
-            /**
-             * @description The sections that can differ in an updated profile, also `segments`, `computed` and
-             *     `accounts`. If there are none, any can differ.
-             */
-            sections?: string[];
-        };
-        /** @description A page of changes that can also name derived sections. */
-        ChangesBody: {
-            /** @description The changes. */
-            changes: components["schemas"]["ChangeBody"][];
-            /** @description The cursor of the next page. */
-            cursor: string;
-            /** @description Whether the reader is not up to date yet. Such a page can be empty. */
-            more: boolean;
-            /** @description The position of the page. Reads with it as `after` include the changes, on every node. */
-            position: string;
         };
         /** @description Two profiles that may be one person. */
         DuplicateBody: {
@@ -1658,9 +1664,10 @@ export interface components {
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
             /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
-            timeZone?: string;
+            timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -2022,9 +2029,10 @@ export interface components {
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
             /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
-            timeZone?: string;
+            timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -2356,7 +2364,7 @@ export interface components {
                 [key: string]: components["schemas"]["SurveyBody"];
             } | null;
             /** @description With the story, the time zone of the workspace, unless it is UTC. */
-            timeZone?: string;
+            timeZone?: string | null;
             /**
              * @description The rules that have chosen the values of these traits, by name. A trait without one has its
              *     newest value. Only with `verbose`.
@@ -3062,9 +3070,10 @@ export interface components {
             ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            /** @description With `tally`, the count and the sums of all pages. Only the first page has it. */
             tally?: components["schemas"]["TallyBody"];
             /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
-            timeZone?: string;
+            timeZone?: string | null;
             /** @description Whether a limit has kept older interactions out of the search or of `changes`. */
             truncated?: boolean;
             /** @description The fields that the caller may not see, or sees in part. */
@@ -3329,8 +3338,10 @@ export type CandidateBody = components['schemas']['CandidateBody'];
 export type CatalogBody = components['schemas']['CatalogBody'];
 export type CatalogNameBody = components['schemas']['CatalogNameBody'];
 export type CatalogValueBody = components['schemas']['CatalogValueBody'];
+export type ChangeBody = components['schemas']['ChangeBody'];
 export type ChangeCause = components['schemas']['ChangeCause'];
 export type ChangeKind = components['schemas']['ChangeKind'];
+export type ChangesBody = components['schemas']['ChangesBody'];
 export type ClaimedConsent = components['schemas']['ClaimedConsent'];
 export type ClaimedPreference = components['schemas']['ClaimedPreference'];
 export type CommentBody = components['schemas']['CommentBody'];
@@ -3353,8 +3364,6 @@ export type CustomerTokenBody = components['schemas']['CustomerTokenBody'];
 export type CustomerTokenRequest = components['schemas']['CustomerTokenRequest'];
 export type DeliveriesBody = components['schemas']['DeliveriesBody'];
 export type DeliveryBody = components['schemas']['DeliveryBody'];
-export type ChangeBody = components['schemas']['ChangeBody'];
-export type ChangesBody = components['schemas']['ChangesBody'];
 export type DuplicateBody = components['schemas']['DuplicateBody'];
 export type DuplicatesBody = components['schemas']['DuplicatesBody'];
 export type EmotionBody = components['schemas']['EmotionBody'];
