@@ -93,7 +93,7 @@ class SingleNode(Case):
         node = self.sample(LATEST)
         data = node.folder / "data"
         old = (digests(data), folders_of(data))
-        full = serve(node, f"--set=disk_free_bytes_min={1 << 60}")
+        full = serve(node, f"--set=disk_free_bytes_min={1 << 40}")
         self.assert_refused(node, full, r"has \d+ free bytes, and the conversion needs \d+")
         for command in [["inspect"], ["erasures", "scan", "ada"], ["cluster", "recover"]]:
             self.assert_refused(node, [*command, "--data-dir", "data"], "run `acquaint convert`")
@@ -210,12 +210,15 @@ class Cluster(Case):
         self.assertRegex(printed, r"node \d+ \(127.97.0.3:17400\) is not converted")
         self.assert_refused(above, ["convert", *layout.directories()], "converted only once")
         shutil.rmtree(above.folder / "c/data")
+        # Under a layout, the new node joins before the lost one leaves.
+        config = above.folder / "c/acquaint.toml"
+        config.write_text(config.read_text().replace("127.97.0.3", "127.97.0.4"))
         with layout.running(PROGRAM, above.folder, CLOCK) as nodes:
             until("a majority", lambda: nodes[0].is_ready() and nodes[1].is_ready())
             lost = max(one["node"] for one in nodes[0].ok("GET /v1/cluster")["nodes"])
-            nodes[0].command("cluster", "remove", str(lost))
             nodes[2].command("cluster", "join", "--member", f"http://{nodes[0].address}")
-            layout.place(nodes, 3)
+            nodes[0].command("cluster", "remove", str(lost))
+            until("three groups", lambda: len(layout.held(nodes[2])) == 3)
             self.assert_whole(nodes)
 
     def test_a_minority_is_refused_unless_its_loss_is_accepted(self) -> None:
