@@ -12,10 +12,13 @@
 //!   messages are then duplicates, for which the stage runs again.
 //! - The id of a copy follows from its content, so the repetition stores only the missing ones.
 
+use std::time::{Duration, Instant};
+
 use acquaint_access::Caller;
 use acquaint_api::tracking::{Note, Report, Verdict, VerdictKind};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
+use acquaint_identity::{Reader, RowKey};
 use acquaint_profile::{IdentifierId, Interaction, MessageId};
 
 use super::{AddressLink, CopyCursor, OptOut};
@@ -27,6 +30,9 @@ use crate::normalize::Normalizer;
 const READ_MESSAGES_MAX: usize = 128;
 /// The number of copies at which a read ends earlier.
 pub(super) const READ_COPIES_MAX: usize = 256;
+
+/// The pause between two looks at the pending work of identity.
+const PENDING_POLL: Duration = Duration::from_millis(20);
 
 /// The parts of a request that can need copies.
 pub(crate) struct OwedCopies {
@@ -106,7 +112,7 @@ impl Ingest {
         normalizer: &Normalizer<'_>,
         addresses: Vec<IdentifierId>,
     ) -> Result<(), Error> {
-        self.local.catch_up().await?;
+        self.wait_for_graph(caller).await?;
         let mut cursor = CopyCursor::new(addresses);
         while !cursor.is_done() {
             let read = move |context: &ReadContext<'_>| Ok((cursor.advance(context)?, cursor));
@@ -118,6 +124,23 @@ impl Ingest {
         }
         if let addresses @ 1.. = cursor.crowded().len() {
             tracing::warn!(addresses, "a limit has kept opt-outs from some customers of a crowd");
+        }
+        Ok(())
+    }
+
+    /// Waits until identity has no pending work. After an import it has some for a while, and does
+    /// not know all customers of a shared address before its end.
+    async fn wait_for_graph(&self, caller: &Caller) -> Result<(), Error> {
+        self.local.catch_up().await?;
+        let begun = Instant::now();
+        let is_pending = |context: &ReadContext<'_>| -> Result<bool, Error> {
+            Ok(context.rows().get(&RowKey::PendingCount)?.is_some())
+        };
+        while self.reads.read_for_write(caller, is_pending).await? {
+            if begun.elapsed() >= self.local.wait_max() {
+                return Err(Error::Unavailable { message: "identity work is pending".to_owned() });
+            }
+            tokio::time::sleep(PENDING_POLL).await;
         }
         Ok(())
     }
