@@ -93,8 +93,11 @@ class SingleNode(Case):
         node = self.sample(LATEST)
         data = node.folder / "data"
         old = (digests(data), folders_of(data))
-        full = serve(node, f"--set=disk_free_bytes_min={1 << 40}")
-        self.assert_refused(node, full, r"has \d+ free bytes, and the conversion needs \d+")
+        # A sparse file makes the store look as large as the free space.
+        with (data / "db/large").open("w") as large:
+            large.truncate(shutil.disk_usage(data).free)
+        self.assert_refused(node, serve(node), r"has \d+ free bytes, and the conversion needs \d+")
+        (data / "db/large").unlink()
         for command in [["inspect"], ["erasures", "scan", "ada"], ["cluster", "recover"]]:
             self.assert_refused(node, [*command, "--data-dir", "data"], "run `acquaint convert`")
         self.assertEqual((digests(data), folders_of(data)), old)
@@ -161,7 +164,7 @@ class Backup(Case):
 
 
 class Cluster(Case):
-    """Three nodes under a layout that were killed during writes. The first has missed some."""
+    """Three nodes under a layout that were killed during writes. The first dies first."""
 
     def cluster(self, replicas: int) -> Node:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -62,8 +62,8 @@ def write(program: Path, folder: Path, replicas: int) -> None:
             pool.submit(send_until_killed, node, f"writer{number}")
         until("writes", lambda: len(users) >= CUSTOMERS)
         nodes[0].process.kill()
-        # With two replicas, only the customers of one group can still be stored.
-        goal = len(users) + (CUSTOMERS if replicas == 3 else 2)
+        # With two replicas, two of the groups have no majority any more.
+        goal = len(users) + (CUSTOMERS if replicas == 3 else 0)
         until("writes without a node", lambda: len(users) >= goal)
         for node in nodes:
             node.process.kill()
