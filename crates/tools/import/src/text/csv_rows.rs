@@ -27,11 +27,18 @@ pub(crate) struct Rows {
     parser: Parser,
     /// The number of the last row, if rows are numbered in place of lines.
     row: Option<u64>,
+    /// The last line that was searched in vain for the end of a quote.
+    searched: u64,
 }
 
 impl Rows {
     pub(crate) fn new(source: Source, delimiter: u8) -> Self {
-        Self { lines: TextLines::new(source), parser: Parser::new(delimiter), row: None }
+        Self {
+            lines: TextLines::new(source),
+            parser: Parser::new(delimiter),
+            row: None,
+            searched: 0,
+        }
     }
 
     /// Numbers the rows of a sheet as a spreadsheet does, or reads Excel's first line `sep=;`.
@@ -82,6 +89,10 @@ impl Rows {
         let mut bytes = first.bytes.clone();
         self.parser.begin();
         let mut is_complete = self.parser.push(&first.bytes);
+        // Without this, a file with such a quote in each line would take quadratic time.
+        if !is_complete && first.number < self.searched {
+            return Ok(Some(without_end(&first)));
+        }
         let mut following = Vec::new();
         while !is_complete {
             let line = self.lines.next()?;
@@ -90,9 +101,9 @@ impl Rows {
             });
             following.extend(line);
             if !fits {
+                self.searched = first.number + following.len() as u64 - 1;
                 self.lines.put_back(following);
-                let detail = "a quote at the start of a cell has no end".to_owned();
-                return Ok(Some(unreadable(&first, RejectReason::InvalidMember, detail)));
+                return Ok(Some(without_end(&first)));
             }
             if let Some(line) = following.last() {
                 bytes.extend_from_slice(&line.bytes);
@@ -107,6 +118,11 @@ impl Rows {
 /// The detail of text in another encoding.
 pub(crate) fn not_utf8() -> String {
     "invalid text: expected UTF-8; is --encoding missing, for example windows-1252?".to_owned()
+}
+
+fn without_end(line: &TextLine) -> Row {
+    let detail = "a quote at the start of a cell has no end".to_owned();
+    unreadable(line, RejectReason::InvalidMember, detail)
 }
 
 fn too_large(line: &TextLine) -> Row {
@@ -229,5 +245,14 @@ mod tests {
         let found = rows(text.as_bytes());
         assert_eq!(found.len(), LINE_BYTES_MAX + 1);
         assert_eq!(found[LINE_BYTES_MAX].0 as usize, LINE_BYTES_MAX + 1);
+    }
+
+    #[test]
+    fn each_quote_without_an_end_costs_its_line() {
+        let text = format!("{}Bern,2\n", "\"a\",\"b\n".repeat(50_000));
+        let found = rows(text.as_bytes());
+        assert_eq!(found.len(), 50_001);
+        assert!(found[..50_000].iter().all(|row| row.2 == "a quote at t"));
+        assert_eq!(found[50_000].2, "Bern|2");
     }
 }
