@@ -151,7 +151,19 @@ async fn people_at_one_address_stay_apart_and_repeated_rows_count_once() {
     import_text(&server, "family.csv", family);
     assert_eq!(consents(&server, "home").await, json!({"newsletter": false}));
 
-    assert_eq!(import(&server, "new.csv", &["--auto"])["duplicate"], 3);
+    // The same rows are stored without the name in their id.
+    std::fs::write(server.dir().join("old.csv"), list("info@old.example")).unwrap();
+    let preview = import(&server, "old.csv", &["--dry-run"]);
+    let earlier = preview["lines"].as_array().unwrap().iter().map(|line| {
+        let mut message = line["message"].clone();
+        message["anonymousId"] = message["anonymousId"].as_str().unwrap()[..32].into();
+        message
+    });
+    assert_eq!(
+        import_text(&server, "old.json", &earlier.collect::<Value>().to_string())["accepted"],
+        3
+    );
+    assert_eq!(import(&server, "old.csv", &["--auto"])["duplicate"], 3);
 }
 
 #[tokio::test]

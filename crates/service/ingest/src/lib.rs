@@ -25,6 +25,7 @@ pub mod expiry;
 mod firsts;
 mod ingest;
 mod metrics;
+mod named_contacts;
 mod normalize;
 mod options;
 mod returns;

@@ -41,7 +41,7 @@ use repetition::Call;
 
 pub(crate) use address_links::AddressLink;
 pub(crate) use copying::OwedCopies;
-pub(crate) use opt_out::OptOut;
+pub(crate) use opt_out::{OptOut, without_name};
 pub use stored_opt_out::{CopyCursor, StoredOptOut, lasting_copies};
 
 /// The detail of a statement under a key that only claims its customer.

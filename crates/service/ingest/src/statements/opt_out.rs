@@ -244,7 +244,7 @@ impl OptOut {
     /// The owner of the address. It can be another of the people whom a list names at the address,
     /// and then lacks the message.
     fn for_owner(&self, mut owner: Addressee) -> Addressee {
-        let is_named = self.draft.identifiers.iter().any(is_named_contact);
+        let is_named = self.draft.identifiers.iter().any(|one| without_name(one).is_some());
         if is_named && owner.lasting.is_empty() {
             owner.lasting.push(owner.identifiers.clone());
         } else {
@@ -373,9 +373,9 @@ fn is_renewable(message: &Interaction) -> bool {
         && message.time == message.received
 }
 
-/// Whether an import has derived the id for one of several people whom it names at an address.
-fn is_named_contact(identifier: &Identifier) -> bool {
-    let parts = identifier.value.strip_prefix(CONTACT).and_then(|rest| rest.split_once('-'));
-    identifier.namespace.as_str() == "anonymous_id"
-        && parts.is_some_and(|(address, name)| address.len() == 24 && name.len() == 8)
+/// The derived id of an address, for that of one person at it.
+pub(crate) fn without_name(identifier: &Identifier) -> Option<Identifier> {
+    let (digits, name) = identifier.value.strip_prefix(CONTACT)?.split_once('-')?;
+    (identifier.namespace.as_str() == "anonymous_id" && (digits.len(), name.len()) == (24, 8))
+        .then(|| Identifier { value: format!("{CONTACT}{digits}"), ..identifier.clone() })
 }
