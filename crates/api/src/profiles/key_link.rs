@@ -1,4 +1,4 @@
-//! How well the key of a request is connected with its customer.
+//! The strength of the link between the key of a request and its customer.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

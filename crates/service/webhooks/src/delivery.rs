@@ -244,7 +244,8 @@ impl Delivery {
         let news = webhooks.local.replica().feed_news.subscribe_to(self.workspace);
         match self.next_message(webhooks, webhook.sent.clone()).await? {
             NextMessage::Message(message) => {
-                // The message of another leader can come first, so the next step reads the stored one.
+                // The message of another leader can come first, so the next step reads the stored
+                // one.
                 let prepare = DeliveryChange::Prepare { after: webhook.sent, message };
                 webhooks.change_delivery(self.workspace, self.id, prepare).await?;
                 Ok(Next::Now)

@@ -76,7 +76,8 @@ impl OldExport {
         Ok(())
     }
 
-    /// The lines to send after all others, and after the facts. The node has their messages already.
+    /// The lines to send after all others, and after the facts. The node has their messages
+    /// already.
     pub fn finish(
         &mut self,
     ) -> io::Result<Option<impl Iterator<Item = io::Result<String>> + use<>>> {

@@ -24,8 +24,8 @@ pub enum RegistryCommand {
     DefineWorkspace(WorkspaceRow),
     /// Sets the slot map. An existing one must be identical or have a smaller version.
     SetSlotMap(SlotMap),
-    /// Admits a node that will join the cluster, with a one-time token that it must present. The log
-    /// index of this command becomes the node's id.
+    /// Admits a node that will join the cluster, with a one-time token that it must present. The
+    /// log index of this command becomes the node's id.
     Admit {
         /// The address for other nodes.
         peer_address: String,

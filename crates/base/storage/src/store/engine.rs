@@ -3,8 +3,8 @@
 //! - All column families share one write-ahead log. State can be written without a sync, because
 //!   the log entries that caused it come earlier in it, and recovery keeps a prefix.
 //! - The options affect speed and size only. They can change without a migration.
-//! - `track_and_verify_wals_in_manifest` must stay off: with it, RocksDB 11.8 crashes when a copy of
-//!   a store is opened read-only.
+//! - `track_and_verify_wals_in_manifest` must stay off: with it, RocksDB 11.8 crashes when a copy
+//!   of a store is opened read-only.
 
 use std::{ops::ControlFlow, path::Path, sync::Once};
 

@@ -150,8 +150,8 @@ impl RestorePlan {
         self.source().for_entries(&self.base.slot_map.groups(), &mut count, take)
     }
 
-    /// Calls `take` with the archived entries after the point, up to the first that has the commands
-    /// of this program. It skips lost objects, and reads nothing if no erasure can follow.
+    /// Calls `take` with the archived entries after the point, up to the first that has the
+    /// commands of this program. It skips lost objects, and reads nothing if no erasure can follow.
     pub fn for_later_entries<E: From<Error>>(
         &self,
         mut take: impl FnMut(GroupId, &[u8]) -> Result<(), E>,

@@ -148,7 +148,8 @@ impl Backup {
             archive.read_erasures(numbers.into_iter()).zip(futures::stream::iter(unknown));
         while let Some((page, (number, seen))) = pages.next().await {
             if let Some(rows) = unless_lost(page)? {
-                // An object of an unknown format is intact, and stays. Its erasures count as lacking.
+                // An object of an unknown format is intact, and stays. Its erasures count as
+                // lacking.
                 let rows = rows.unwrap_or_default();
                 let ids = rows.iter().map(|row| (row.workspace, NameHash::of(&row.id)));
                 known.erasures.insert(number, (seen, ids.collect()));

@@ -11,8 +11,8 @@
 //! - Raft needs only a majority of each group. A write also needs the links from its node to the
 //!   leaders, and those among the leaders.
 //! - All of this is a hint. A wrong one costs a retry or a transfer, and never safety.
-//! - A node that starts, or whose disk stalls, refuses a probe. That shows that it runs, and nothing
-//!   about its links.
+//! - A node that starts, or whose disk stalls, refuses a probe. That shows that it runs, and
+//!   nothing about its links.
 
 mod table;
 

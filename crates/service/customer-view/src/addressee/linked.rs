@@ -8,7 +8,7 @@ use super::claimants::Claimants;
 /// The link of a key in one read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Linked {
-    /// What connects the key with its customer.
+    /// The link between the key and its customer.
     pub link: KeyLink,
     /// Whether the view differs from the whole profile.
     pub is_narrowed: bool,

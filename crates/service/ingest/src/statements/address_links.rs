@@ -92,7 +92,8 @@ fn has_lifted(rollup: &Rollup, purpose: &str, time: Timestamp) -> bool {
     })
 }
 
-/// The addresses with an opt-out that the anchor of a link may lack, each with these links' strands.
+/// The addresses with an opt-out that the anchor of a link may lack, each with these links'
+/// strands.
 fn refused_addresses(
     view: &View<'_>,
     workspace: &Workspace,

@@ -24,12 +24,12 @@ pub(super) struct FoldedCustomer<'a> {
     pub(super) link: KeyLink,
     pub(super) view: &'a ProfileView,
     pub(super) folded: &'a Folded,
-    /// What the caller may see of this customer.
+    /// The parts of this customer that the caller may see.
     pub(super) disclosed: &'a Disclosed<'a>,
     pub(super) options: &'a LookupOptions,
 }
 
-/// What can change a response, apart from the rows of its customer.
+/// The inputs of a response, apart from the rows of its customer.
 pub(super) struct Validity {
     /// The first instant at which time alone changes it.
     pub(super) until: Option<Timestamp>,

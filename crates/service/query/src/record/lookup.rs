@@ -22,7 +22,8 @@ const ROWS_PER_PART: usize = 12;
 /// thread of its request.
 const ENTRY_BYTES: usize = 64;
 
-/// Like [`stored_past`](crate::stored_past), and from the record of the customer if that is possible.
+/// Like [`stored_past`](crate::stored_past), and from the record of the customer if that is
+/// possible.
 pub fn recorded_past<'a>(
     context: &'a ReadContext<'_>,
     view: &ProfileView,

@@ -76,8 +76,9 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Opens the index. A directory that is missing, damaged or of another version leaves an index that serves
-    /// nothing until a build is complete. The threads that search get the priority of the caller.
+    /// Opens the index. A directory that is missing, damaged or of another version leaves an index
+    /// that serves nothing until a build is complete. The threads that search get the priority of
+    /// the caller.
     pub fn open(options: Options) -> Result<Self, Error> {
         let schema = Schema::new();
         let searching = Executor::multi_thread(options.search_threads, "search ")?;

@@ -171,7 +171,7 @@ fn mark_typed(message: &mut impl Message) -> bool {
     lacks_mark
 }
 
-/// Whoever has typed the address of another person must not lift their opt-out.
+/// A visitor who has typed the address of another person must not lift their opt-out.
 fn request_opt_in(message: &mut impl Message) -> bool {
     let is_grant = message.event() == Some("Consent Updated")
         && message.property("granted") == Some(true.into());

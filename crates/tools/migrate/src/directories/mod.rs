@@ -96,7 +96,7 @@ pub fn check_converted(directory: &Path) -> Result<(), Error> {
 }
 
 fn needs_conversion(directory: &Path) -> bool {
-    // Whoever opens a store that cannot be read names the cause, and may repair it.
+    // If the store cannot be read, its later opening names the cause, and may repair it.
     exchange::is_pending(directory)
         || exchange::is_of_earlier_program(directory)
         || old::format(directory).is_ok_and(|format| format.is_some())
@@ -248,7 +248,7 @@ fn read_ledgers(survivor: &Member, config: &Config) -> Result<(Decisions, u32), 
 /// erasure would reach.
 fn remove_remains(directory: &Path) -> Result<(), Error> {
     let remains = [CONVERTING, exchange::BEFORE_CONVERSION].map(|name| directory.join(name));
-    // Whoever opens a store that cannot be read names the cause.
+    // If the store cannot be read, its later opening names the cause.
     if remains.iter().any(|folder| folder.exists()) && is_converted(directory).unwrap_or(false) {
         remains.iter().try_for_each(|folder| remove_folder(folder))?;
     }

@@ -5,11 +5,11 @@
 //! ```
 //!
 //! - The copies come from the living code, and count as maintenance.
-//! - Each step can be repeated after a crash. The survey precedes the copies, which would change its
-//!   result, so a finished one is kept.
+//! - Each step can be repeated after a crash. The survey precedes the copies, which would change
+//!   its result, so a finished one is kept.
 //! - No erasure runs here. The receipt of one speaks of the real members and their backup.
-//! - No segment is evaluated here. The first scan of the started node finds no news, so it fires the
-//!   exits that the kept standings are owed, and no entry.
+//! - No segment is evaluated here. The first scan of the started node finds no news, so it fires
+//!   the exits that the kept standings are owed, and no entry.
 
 mod addresses;
 mod changes;
@@ -42,7 +42,7 @@ pub use report::Report;
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(300);
 const RELEASE_POLL: Duration = Duration::from_millis(5);
 
-/// What the builder of the store has noticed.
+/// The findings of the build of the store, for the report.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Findings {
     /// The operator facts that today's rules reject.
