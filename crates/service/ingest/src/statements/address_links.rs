@@ -152,9 +152,13 @@ impl Ingest {
         let workspace = self.local.workspace(caller.workspace)?;
         let read = self.local.read_rows(move |view| refused_addresses(view, &workspace, &links));
         let mut addresses = read.await.map_err(undetermined)?;
-        if !addresses.is_empty() && !report.position.identified {
+        if addresses.is_empty() {
+            return Ok(());
+        }
+        if !report.position.identified {
             self.local.catch_up().await.map_err(undetermined)?;
         }
+        let waited = self.wait_for_graph(caller).await;
         while !addresses.is_empty() {
             let read = self.reads.read_for_write(caller, |context| {
                 let mut copies = Vec::new();
@@ -177,6 +181,6 @@ impl Ingest {
                 report.position.groups.extend(stored.map_err(undetermined)?.position.groups);
             }
         }
-        Ok(())
+        waited.map_err(undetermined)
     }
 }

@@ -10,6 +10,8 @@
 //!   concurrent requests, one with the opt-out and one with the address, the later sees both.
 //! - A crash in between loses no copy. The sender has no response, and repeats the request. Its
 //!   messages are then duplicates, for which the stage runs again.
+//! - It waits for the pending work of identity. If that takes too long, the known customers get
+//!   their copies, and the sender is asked to repeat the request.
 //! - The id of a copy follows from its content, so the repetition stores only the missing ones.
 
 use std::time::{Duration, Instant};
@@ -112,6 +114,7 @@ impl Ingest {
         normalizer: &Normalizer<'_>,
         addresses: Vec<IdentifierId>,
     ) -> Result<(), Error> {
+        self.local.catch_up().await?;
         self.wait_for_graph(caller).await?;
         let mut cursor = CopyCursor::new(addresses);
         while !cursor.is_done() {
@@ -130,8 +133,7 @@ impl Ingest {
 
     /// Waits until identity has no pending work. After an import it has some for a while, and does
     /// not know all customers of a shared address before its end.
-    async fn wait_for_graph(&self, caller: &Caller) -> Result<(), Error> {
-        self.local.catch_up().await?;
+    pub(super) async fn wait_for_graph(&self, caller: &Caller) -> Result<(), Error> {
         let begun = Instant::now();
         let is_pending = |context: &ReadContext<'_>| -> Result<bool, Error> {
             Ok(context.rows().get(&RowKey::PendingCount)?.is_some())
@@ -157,12 +159,14 @@ impl Ingest {
         for opt_out in &mut opt_outs {
             opt_out.set_duplicate(report.verdicts[opt_out.index].verdict == VerdictKind::Duplicate);
         }
-        if !report.position.identified && opt_outs.iter().any(OptOut::is_by_address) {
+        let is_by_address = opt_outs.iter().any(OptOut::is_by_address);
+        if !report.position.identified && is_by_address {
             // The same request can have given the address to its customer.
             self.local.catch_up().await.map_err(undetermined)?;
         } else if !caller.is_public() {
             self.local.barrier().await.map_err(undetermined)?;
         }
+        let waited = if is_by_address { self.wait_for_graph(caller).await } else { Ok(()) };
         while !opt_outs.is_empty() {
             let read = self.reads.read_for_write(caller, |context| Found::read(context, opt_outs));
             let Found { copies, indexes, omissions, rest } = read.await.map_err(undetermined)?;
@@ -185,7 +189,7 @@ impl Ingest {
                 }
             }
         }
-        Ok(())
+        waited.map_err(undetermined)
     }
 }
 

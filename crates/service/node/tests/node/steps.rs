@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_identity::{RowKey, RowValue};
+use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_replica::FIRST_EPOCH;
 use acquaint_replica::identity_steps::pending_of_all;
@@ -14,7 +15,7 @@ use acquaint_storage::row::IdentityRow;
 use acquaint_storage::{PartitionId, Read, Store, StoreOptions};
 use serde_json::{Value, json};
 
-use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open, state};
+use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open, state, try_ingest};
 
 /// Households that share a browser and a phone, so that evidence affects other profiles.
 pub(super) fn messages() -> Vec<Value> {
@@ -137,6 +138,41 @@ async fn what_is_split_out_comes_back() {
         }
         node.undo_fact(&caller(&node), &fact.id).await.unwrap();
         assert!(is_one().await);
+    }
+    node.shutdown().await;
+}
+
+fn decision(day: u32, granted: bool, browser: &str, traits: &Value) -> Value {
+    json!({"type": "track", "event": "Consent Updated", "anonymousId": format!("browser-{browser}"),
+        "timestamp": format!("2026-01-{day:02}T12:00:00Z"), "context": {"traits": traits},
+        "properties": {"purpose": "email_marketing", "granted": granted}})
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opt_out_reaches_the_guests_whom_pending_work_finds() {
+    let email = "family@example.com";
+    let guests = [("Robert", "+12025541000"), ("Cleopatra", "+12025551000")];
+    let mut owner = decision(5, true, "owner", &json!({"firstName": "Annabel", "email": email}));
+    owner["userId"] = "annabel".into();
+    let mut messages = vec![owner];
+    messages.extend(guests.map(|(name, phone)| {
+        decision(5, true, name, &json!({"firstName": name, "email": email, "phone": phone}))
+    }));
+    messages.push(decision(10, false, "mailer", &json!({"email": email})));
+
+    let directory = tempfile::tempdir().unwrap();
+    open(directory.path(), 2).await.shutdown().await;
+    let_work_be_put_off(directory.path());
+    let node = open(directory.path(), 2).await;
+    // On a slow machine, the work can outlast a request, whose sender then repeats it.
+    if try_ingest(&node, &messages, &IngestOptions::default()).await.is_err() {
+        settle(&node).await;
+        ingest(&node, &messages).await;
+    }
+    settle(&node).await;
+    for (name, _) in guests {
+        let profile = lookup(&node, &format!("anonymous_id:browser-{name}")).await.unwrap();
+        assert!(!profile.consents.unwrap()[0].granted, "{name}");
     }
     node.shutdown().await;
 }
