@@ -22,7 +22,7 @@ import layout
 from answers import CLOCK, wait_for_sweeps
 from messages import login, send
 from node import HERE, Json, Node, extract, until
-from replay import FIRST_RELEASE, unpacked, update_rules
+from replay import FIRST_RELEASE, name_retired_key, unpacked, update_rules
 
 LATEST = HERE / "3b70177d"
 PROGRAM, *RELEASED = [Path(argument).resolve() for argument in sys.argv[1:]] or [Path()]
@@ -109,11 +109,12 @@ class SingleNode(Case):
         data = node.folder / "data"
         (data / "converting/db").mkdir(parents=True)
         (data / "db").rename(data / "converting/old")
+        self.assert_refused(node, serve(node), "whether the source `retired` was a page")
+        name_retired_key(node)
         interactions = [line["interaction"] for line in export(node) if "interaction" in line]
         servers = {(source, "server") for source in ["backend", "till", "retired"]}
         found = {(one["source"], one["trust"]) for one in interactions}
         self.assertEqual(found, {("write-key-1", "public"), *servers})
-        self.assertRegex((node.folder / "node.log").read_text(), "unknown source.*retired")
 
 
 class Backup(Case):

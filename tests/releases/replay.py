@@ -94,6 +94,7 @@ def replay(program: Path, sample: Path) -> list[str]:
     with unpacked(program, sample) as node:
         if sample.name == FIRST_RELEASE:
             update_rules(node)
+            name_retired_key(node)
         # The first start converts the data.
         with node.running(CLOCK):
             facts = node.ok("GET /v1/facts")["facts"]
@@ -158,6 +159,14 @@ def update_rules(node: Node) -> None:
     for old, new in [("_things", "_assets"), ("_nodes_", "_vertices_"), ("operator_", "staff_")]:
         text = text.replace(old, new)
     file.write_text(text)
+
+
+def name_retired_key(node: Node) -> None:
+    """The step of docs/operating/upgrade.md for a source of the first release without a key."""
+    config = node.folder / "acquaint.toml"
+    key = '{ name = "retired", key = "new-key-of-retired", trust = "server" },'
+    # It comes last, because a key without a name is named after its position.
+    config.write_text(config.read_text().replace("\n]\n", f"\n    {key}\n]\n", 1))
 
 
 def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:

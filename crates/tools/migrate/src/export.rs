@@ -17,6 +17,7 @@ use acquaint_api::tracking::Recorded;
 use acquaint_profile::Trust;
 use serde_json::Value;
 
+use crate::Error;
 use crate::amend::{Amendments, SourceTrust, insert};
 
 /// The namespaces under which an opt-out speaks for no address.
@@ -49,22 +50,21 @@ impl OldExport {
         };
         Self {
             amendments: Amendments::default(),
-            sources: keys
-                .map(|keys| SourceTrust::new("of the import", keys.into_iter().map(trust))),
+            sources: keys.map(|keys| SourceTrust::new(keys.into_iter().map(trust))),
             ending: format!(r#","format":{}}}}}"#, ExportLine::FORMAT),
             last_address: String::new(),
             repeated: None,
         }
     }
 
-    /// Translates a line if it is old. The error is that of a temporary file.
+    /// Translates a line if it is old. It fails for an unknown source, or with a temporary file.
     pub fn translate(&mut self, line: &mut String) -> io::Result<()> {
         // This spares a new export the parser.
         if line.ends_with(&self.ending) {
             return Ok(());
         }
         let Some(mut old) = old_interaction(line) else { return Ok(()) };
-        let lacked_trust = self.add_trust(&mut old);
+        let lacked_trust = self.add_trust(&mut old).map_err(io::Error::other)?;
         if self.amendments.line(&mut old) || lacked_trust {
             *line = line_of(&old);
         }
@@ -88,17 +88,17 @@ impl OldExport {
     }
 
     /// Completes an interaction of release 25b63bb, and returns whether it was one.
-    fn add_trust(&mut self, old: &mut Value) -> bool {
-        let Some(sources) = self.sources.as_mut().filter(|_| old.get("trust").is_none()) else {
-            return false;
+    fn add_trust(&self, old: &mut Value) -> Result<bool, Error> {
+        let Some(sources) = self.sources.as_ref().filter(|_| old.get("trust").is_none()) else {
+            return Ok(false);
         };
-        let trust = sources.of(old["source"].as_str().unwrap_or_default());
+        let trust = sources.of(old["source"].as_str().unwrap_or_default())?;
         old["trust"] = trust.as_str().into();
         // That release exported no day of receipt either.
         if let Some(day) = old["time"].as_str().and_then(|time| time.get(..10)).map(Value::from) {
             old["receivedOn"] = day;
         }
-        true
+        Ok(true)
     }
 
     fn repeat(&mut self, mut old: Value) -> io::Result<()> {
@@ -180,12 +180,14 @@ mod tests {
         let key = json!({"id": "web", "name": "web", "kind": "write", "state": "valid",
             "trust": "public", "messagesPerSecond": 0, "secrets": 1});
         let mut export = OldExport::new(Some(vec![serde_json::from_value(key).unwrap()]));
-        for (source, trust) in [("web", "public"), ("unknown", "server")] {
+        for (source, trust) in [("web", "public"), ("anonymous", "server")] {
             let old = json!({"time": "2026-05-01T10:00:00.000Z", "source": source});
             assert!(OldExport::needs_keys(&line_of(&old)));
             let new = translated(&mut export, &old);
             assert_eq!([&new["trust"], &new["receivedOn"]], [trust, "2026-05-01"]);
             assert_eq!(translated(&mut OldExport::new(None), &old), old);
         }
+        let mut unknown = line_of(&json!({"time": "2026-05-01T10:00:00.000Z", "source": "till"}));
+        assert!(export.translate(&mut unknown).unwrap_err().to_string().contains("`till`"));
     }
 }

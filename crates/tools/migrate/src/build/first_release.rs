@@ -19,7 +19,6 @@ use acquaint_replica::{FIRST_EPOCH, Workspaces};
 use acquaint_storage::command::{IngestMessage, RegistryCommand};
 use acquaint_storage::row::{AccessRight, IdentityRow, InteractionRow, SeenRow, WorkspaceRow};
 use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Order, Read, Slot};
-use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::Build;
@@ -32,7 +31,7 @@ use crate::amend::SourceTrust;
 const PAGE_FACTS: usize = 500;
 
 /// The trust in the sources of each workspace.
-pub(super) struct FirstRelease(BTreeMap<WorkspaceId, Mutex<SourceTrust>>);
+pub(super) struct FirstRelease(BTreeMap<WorkspaceId, SourceTrust>);
 
 /// The interactions of a workspace that have another effect than before.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -58,8 +57,7 @@ impl FirstRelease {
                 TrustClass::Public => (key.name.clone(), Trust::Public),
                 TrustClass::Server => (key.name.clone(), Trust::Server),
             });
-            let sources = SourceTrust::new(&workspace.name, stored.chain(configured));
-            (workspace.id, Mutex::new(sources))
+            (workspace.id, SourceTrust::new(stored.chain(configured)))
         });
         Ok(Self(sources.collect()))
     }
@@ -70,10 +68,10 @@ impl FirstRelease {
         workspace: &Workspace,
         mut interaction: Interaction,
         tally: &mut Tally,
-    ) -> IngestMessage {
+    ) -> Result<IngestMessage, Error> {
         let before = interaction.trust;
         if let Some(sources) = self.0.get(&workspace.id) {
-            interaction.trust = sources.lock().of(&interaction.source);
+            interaction.trust = sources.of(&interaction.source)?;
         }
         if interaction.trust == Trust::Server {
             tally.has_server_order |= interaction.is_order();
@@ -83,7 +81,7 @@ impl FirstRelease {
         }
         let is_usual = interaction.identifiers.iter().all(|one| is_canonical(workspace, one));
         tally.unusual += u64::from(!is_usual);
-        accepted_message(workspace, interaction)
+        Ok(accepted_message(workspace, interaction))
     }
 
     /// Completes the facts and the registry, once all interactions are stored.

@@ -146,7 +146,7 @@ impl<'a> Messages<'a> {
         let amended = self.amend(workspace, &mut interaction);
         if let Some(first_release) = &self.build.first_release {
             let tally = group.at.tallies.entry(workspace.id).or_default();
-            return Ok(first_release.message(workspace, interaction, tally));
+            return first_release.message(workspace, interaction, tally);
         }
         let Some(contribution) = amended.or(contribution) else {
             return Err(Error::Refused(format!(

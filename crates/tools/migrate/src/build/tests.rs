@@ -25,6 +25,12 @@ use crate::progress::Progress;
 
 const RELEASES: [&str; 5] = ["25b63bb", "e4eb9d30", "9af08902", "50c32ef0", LAST];
 const LAST: &str = "3b70177d";
+/// The sample of the first release has a source whose key was removed.
+const RETIRED_KEY: &str = r#"
+[[workspace]]
+name = "shop"
+write_key = [{ name = "retired", key = "new-key-of-retired", trust = "server" }]
+"#;
 const CRASH: &str = "the test has stopped the build";
 
 /// The batches that each store may write before it crashes.
@@ -69,7 +75,8 @@ impl Sample {
     pub(super) fn build(&self, store: &Store) -> Result<Vec<StateDigest>, Error> {
         let (old, map) = self.open();
         let copies = map.groups().into_iter().map(|group| (group, &old)).collect();
-        build(&copies, map, store.clone(), &Config::default(), &Progress::default())?;
+        let config: Config = toml::from_str(RETIRED_KEY).unwrap();
+        build(&copies, map, store.clone(), &config, &Progress::default())?;
         let digest = |group| store.view().digest(group, &map).unwrap();
         Ok(map.groups().into_iter().map(digest).collect())
     }
