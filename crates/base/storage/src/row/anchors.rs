@@ -86,6 +86,16 @@ pub struct SeenRow {
     pub row: InteractionId,
 }
 
+impl SeenRow {
+    /// The marks of two messages that share their id. The first belongs under the key without a
+    /// strand. The smaller strand gets that place, so the order of arrival does not matter.
+    pub fn share_id(self, other: Self) -> (Self, Self) {
+        let (front, behind) =
+            if self.strand < other.strand { (self, other) } else { (other, self) };
+        (Self { reused: true, ..front }, Self { reused: false, ..behind })
+    }
+}
+
 /// The rollup of an anchor, or one of the two parts of a large one ([`crate::RollupId`]).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RollupRow {

@@ -237,10 +237,9 @@ impl Ingest {
             batch.put(&at.key(None), &own);
             return Ok(false);
         };
-        let (front, behind) = if own.strand < first.strand { (own, first) } else { (first, own) };
-        let row = |row: SeenRow, reused| SeenRow { reused, ..row };
-        batch.put(&at.key(None), &row(front, true));
-        batch.put(&at.key(Some(behind.strand)), &row(behind, false));
+        let (front, behind) = own.share_id(first);
+        batch.put(&at.key(None), &front);
+        batch.put(&at.key(Some(behind.strand)), &behind);
         // With two of them already, the first one has its flag.
         if !first.reused {
             let met = InteractionLocation { row: first.row, ..*location };

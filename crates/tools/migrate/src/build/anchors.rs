@@ -146,9 +146,9 @@ fn add_tombstone(group: &mut GroupBuild<'_>, tombstone: Tombstone) -> Result<(),
         return Ok(());
     };
     if first.strand != row.strand {
-        let (front, behind) = if row.strand < first.strand { (row, first) } else { (first, row) };
-        group.batch.put(&key(None), &SeenRow { reused: true, ..front });
-        group.batch.put(&key(Some(behind.strand)), &SeenRow { reused: false, ..behind });
+        let (front, behind) = row.share_id(first);
+        group.batch.put(&key(None), &front);
+        group.batch.put(&key(Some(behind.strand)), &behind);
     }
     Ok(())
 }
