@@ -101,13 +101,13 @@ class StripeCharges(Life):
         expected = {"ch_kettle": ("partially_refunded", "20.00"), "ch_cups": ("placed", None)}
         self.assertEqual(orders, expected)
 
-    def test_the_story_says_that_the_totals_have_a_failed_refund(self) -> None:
+    def test_the_totals_have_no_failed_refund(self) -> None:
         ada = self.customers["ada@example.com"]
-        totals = {"orders": 2, "revenue": "110.00", "refunds": 2, "refunded": "50.00"}
+        totals = {"orders": 2, "revenue": "110.00", "refunds": 1, "refunded": "20.00"}
         self.assertEqual(ada["totals"], {"EUR": totals})
         notes = by_id(ada["orders"], "note")
         self.assertIn("a refund that has failed is left out", notes["ch_kettle"][0])
-        self.assertIn("totals lack this correction", notes["ch_cups"][0])
+        self.assertIn("a refund that has failed is left out", notes["ch_cups"][0])
 
     def test_each_failure_is_told_once(self) -> None:
         expected = ["Payment Failed", "Refund Failed", "Refund Failed"]

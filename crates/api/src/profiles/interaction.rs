@@ -50,8 +50,8 @@ pub struct InteractionBody {
     /// The trust in the message: `public`, `verified` (a public message that proved its login) or
     /// `server`.
     pub trust: String,
-    /// Whether an order or refund counts because its source is in the list of order sources. Absent
-    /// if there was no list.
+    /// Whether an order or refund counts because its source is in the list of order sources.
+    /// Without such a list, it is `true` for an imported order, and absent otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order_source: Option<bool>,
     /// Corrections that the node made to the message.

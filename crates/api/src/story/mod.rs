@@ -19,8 +19,6 @@ pub use tally::{EVERYTHING, Period, TallyBody, TallyKindBody};
 
 /// The name in `fields` that adds the story to a profile.
 pub const STORY_FIELD: &str = "story";
-/// The part of an order's `note` which says that the `orders` of its profile count it otherwise.
-pub const NOT_IN_TOTALS_NOTE: &str = "the customer's totals lack this correction";
 /// The start of the `note` of an order that only the payment of its invoice has reported.
 pub const PAID_INVOICE_NOTE: &str = "a paid invoice";
 /// The name in the `details` of a conversation, a matter or an event under which the words of an

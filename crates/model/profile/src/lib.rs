@@ -43,6 +43,7 @@ pub mod readable;
 pub mod reading;
 pub mod rollup;
 mod settlement;
+pub mod system;
 mod value;
 mod workspace;
 
@@ -65,6 +66,6 @@ pub use monoid::{Monoid, Semilattice};
 pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
 pub use profile::{Profile, fold};
 pub use rollup::{Orders, Rollup};
-pub use settlement::{Doubt, OrderRules, Refund, Settlement};
+pub use settlement::{Doubt, OrderMessage, OrderRules, Refund, Settlement};
 pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value};
 pub use workspace::{Region, WorkspaceId, WorkspaceSecret};

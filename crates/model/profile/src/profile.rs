@@ -92,9 +92,9 @@ impl Profile {
     }
 
     /// The rules of a workspace for this customer, whose own order of a server is enough for only
-    /// those of servers to count.
+    /// those of servers to count. An imported one is not.
     pub fn order_rules<'a>(&self, rules: OrderRules<'a>) -> OrderRules<'a> {
-        let servers_only = rules.servers_only || self.rollup.story.ledger.has_server_order();
+        let servers_only = rules.servers_only || self.rollup.story.ledger.has_server_order;
         OrderRules { servers_only, ..rules }
     }
 

@@ -84,14 +84,14 @@ pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
     reports.sort_by_key(|report| (report.time, report.role, report.is_reply));
     let mut unanswered: BTreeMap<Channel, Vec<usize>> = BTreeMap::new();
     let mut all: Vec<Conversation> = Vec::new();
-    let mut latest: BTreeMap<Result<String, Channel>, usize> = BTreeMap::new();
+    let mut latest: BTreeMap<(Result<String, Channel>, usize), usize> = BTreeMap::new();
     for report in reports {
         let key = report.key.clone().ok_or_else(|| report.channel.clone());
-        let known = latest.get(&key).copied();
+        let known = latest.get(&(key.clone(), report.series)).copied();
         let known = known.filter(|index| key.is_ok() || all[*index].continues_with(&report));
         let index = known.unwrap_or_else(|| {
             all.push(Conversation::new(&report, key.clone()));
-            latest.insert(key, all.len() - 1);
+            latest.insert((key, report.series), all.len() - 1);
             all.len() - 1
         });
         if report.key.is_none() {

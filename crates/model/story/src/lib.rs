@@ -21,6 +21,7 @@ mod opt_out;
 mod order;
 mod own_words;
 mod report;
+mod series;
 mod story;
 mod text;
 mod thing;

@@ -103,17 +103,26 @@ pub(crate) fn join(reports: Vec<Report>, events: &mut Vec<Report>) -> Vec<Matter
         _ => None,
     });
     let of_servers: BTreeSet<_> = of_servers.collect();
-    let mut matters: BTreeMap<(MatterKind, String), Matter> = BTreeMap::new();
+    let mut matters: BTreeMap<(MatterKind, String, usize), Matter> = BTreeMap::new();
     for report in reports {
         let Role::Matter(kind, step) = report.role else { continue };
         let Some(key) = Matter::named_by(&report, matters.values()) else {
             events.push(report);
             continue;
         };
-        let id = (kind, key.clone());
-        if !(report.sender.public && of_servers.contains(&id)) {
-            matters.entry(id).or_insert_with(|| Matter::new(kind, key, &report)).add(step, report);
+        if report.sender.public && of_servers.contains(&(kind, key.clone())) {
+            continue;
         }
+        // A step without an id means the matter that fits, whichever system has it.
+        let fits = |one: &Matter| {
+            one.kind == kind && one.key == key && one.is_open() != (step == MatterStep::Reopened)
+        };
+        let series = match report.key {
+            Some(_) => report.series,
+            None => matters.iter().find(|(_, one)| fits(one)).map_or(0, |(id, _)| id.2),
+        };
+        let known = matters.entry((kind, key.clone(), series));
+        known.or_insert_with(|| Matter::new(kind, key, &report)).add(step, report);
     }
     let mut matters = Vec::from_iter(matters.into_values());
     matters.sort_by_key(|matter| (!matter.is_open(), Reverse(matter.updated)));

@@ -1,14 +1,12 @@
 //! Orders: all messages with one order id. Each renewal is an order of its own.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use acquaint_profile::reading::OrderStep;
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, MessageId, OrderRules, Settlement, Timestamp};
+use acquaint_profile::{Channel, MessageId, OrderMessage, OrderRules, Settlement, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
-use crate::thing::FailedRefunds;
 use crate::{Details, Parcel, Product, Report};
 
 /// The state of an order.
@@ -53,9 +51,6 @@ pub struct Order {
     pub is_invoice: bool,
     /// Whether a refund under its id has failed, and is left out.
     pub has_failed_refund: bool,
-    /// Whether the totals of its profile count it otherwise. They have neither the steps that name
-    /// nobody nor the failures of refunds.
-    pub differs_from_totals: bool,
 }
 
 /// A step of an order.
@@ -73,38 +68,42 @@ pub struct Step {
     pub details: Details,
 }
 
-/// Joins sorted reports.
-pub(crate) fn join(
-    reports: &[Report],
-    failed: &FailedRefunds<'_>,
-    rules: &OrderRules<'_>,
-) -> Vec<Order> {
-    let mut by_id: BTreeMap<_, Vec<&Report>> = BTreeMap::new();
-    for (index, report) in reports.iter().enumerate() {
-        let key = report.entry.as_ref().and_then(|entry| rules.key(&report.sender, entry));
-        by_id.entry(key.ok_or(index)).or_default().push(report);
-    }
-    let mut orders = Vec::from_iter(by_id.into_values().flat_map(|one| orders(one, failed, rules)));
-    orders.sort_by_key(|order| Reverse(order.updated));
-    orders
+/// Joins sorted reports. The failures of refunds are among the `events`.
+pub(crate) fn join(reports: &[Report], events: &[Report], rules: &OrderRules<'_>) -> Vec<Order> {
+    let messages = reports.iter().chain(events).enumerate().filter_map(|(place, one)| {
+        let entry = one.entry.as_ref().or(one.failure.as_deref())?;
+        Some(OrderMessage::new(place, &one.sender, entry, one.status.as_ref()))
+    });
+    let mut all = Vec::new();
+    OrderMessage::settle(messages.collect(), rules, |messages, settlements| {
+        let mut messages = messages.to_vec();
+        messages.sort_by_key(|one| one.place);
+        let those = |has_failed: bool| {
+            let own = messages.iter().filter(|one| one.has_failed == has_failed);
+            Vec::from_iter(own.map(|one| &reports[one.place]))
+        };
+        all.extend(orders(those(false), those(true), settlements, rules));
+    });
+    all.sort_by_key(|order| Reverse(order.updated));
+    all
 }
 
-/// The order with one id, and its renewals.
-fn orders(all: Vec<&Report>, failed: &FailedRefunds<'_>, rules: &OrderRules<'_>) -> Vec<Order> {
-    let (mut reports, failed) = failed.without(all);
-    let in_totals = (!failed.is_empty() || reports.iter().any(|one| one.is_by_id))
-        .then(|| settle(reports.iter().chain(&failed).filter(|one| !one.is_by_id), rules));
-    let (mut orders, mut failed) = (Vec::new(), failed);
-    for settlement in settle(reports.iter(), rules).into_iter().rev() {
+/// An order and its renewals, from its reports that hold and its refunds that have failed.
+fn orders(
+    mut reports: Vec<&Report>,
+    mut failed: Vec<&Report>,
+    settlements: Vec<Settlement>,
+    rules: &OrderRules<'_>,
+) -> Vec<Order> {
+    let mut orders = Vec::new();
+    for settlement in settlements.into_iter().rev() {
         let is_earlier = |one: &&Report| Some(one.time) < settlement.renewed;
-        let has_failed_refund = !failed.iter().all(is_earlier);
+        let is_own = |one: &&Report| !is_earlier(one) && settlement.follows(&one.sender, rules);
+        let has_failed_refund = failed.iter().any(is_own);
         failed.retain(is_earlier);
-        let differs_from_totals = in_totals
-            .as_ref()
-            .is_some_and(|all| !all.iter().any(|one| has_same_totals(one, &settlement)));
         let own = reports.split_off(reports.partition_point(is_earlier));
         let order = order(own, settlement, rules);
-        orders.extend(order.map(|order| Order { has_failed_refund, differs_from_totals, ..order }));
+        orders.extend(order.map(|order| Order { has_failed_refund, ..order }));
     }
     // A renewal that names no account has that of the payment before it.
     let mut account = None;
@@ -113,23 +112,6 @@ fn orders(all: Vec<&Report>, failed: &FailedRefunds<'_>, rules: &OrderRules<'_>)
         order.account.clone_from(&account);
     }
     orders
-}
-
-fn settle<'a>(
-    reports: impl Iterator<Item = &'a &'a Report>,
-    rules: &OrderRules<'_>,
-) -> Vec<Settlement> {
-    let entries = reports
-        .flat_map(|one| one.entry.iter().chain(&one.status).map(|entry| (&one.sender, entry)));
-    Settlement::all(&Vec::from_iter(entries), rules)
-}
-
-/// Whether two results of an order add the same to the totals of its profile.
-fn has_same_totals(a: &Settlement, b: &Settlement) -> bool {
-    let revenue = |one: &Settlement| one.counts().then_some((one.amount, one.currency));
-    let refunds =
-        |one: &Settlement| Vec::from_iter(one.refunds.iter().map(|one| (one.amount, one.currency)));
-    (a.renewed, revenue(a), refunds(a)) == (b.renewed, revenue(b), refunds(b))
 }
 
 fn order(
@@ -159,7 +141,6 @@ fn order(
         account,
         is_invoice: step(first) == OrderStep::Placed && first.name.contains("invoice"),
         has_failed_refund: false,
-        differs_from_totals: false,
     };
     reports.into_iter().for_each(|report| order.add(report));
     order.steps.drain(..order.steps.len().saturating_sub(LIST_MAX));

@@ -10,6 +10,7 @@ use acquaint_profile::reading::{
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
 
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, marked_internal, short};
@@ -84,6 +85,12 @@ pub struct Report {
     pub(crate) agent_key: Option<String>,
     pub(crate) entry: Option<OrderEntry>,
     pub(crate) status: Option<OrderEntry>,
+    /// The entry of a refund's failure.
+    pub(crate) failure: Option<Box<OrderEntry>>,
+    /// The number that tells its ticket or conversation from that of another system with its id.
+    pub(crate) series: usize,
+    /// The hash of the subject as it was sent, by which two systems' openings are compared.
+    pub(crate) subject_hash: Option<u64>,
     /// The id of the conversation of a matter, without any mask.
     pub(crate) conversation: Option<String>,
     pub(crate) payment: Option<Box<Payment>>,
@@ -155,6 +162,9 @@ impl Report {
             agent_key: key(&["agent_id"]),
             entry: sent.order_entry(),
             status: sent.status_entry(),
+            failure: sent.failure_entry().map(Box::new),
+            series: 0,
+            subject_hash: has_people.then(|| subject_hash(sent)).flatten(),
             conversation: is_matter.then(|| key(&["conversation_id"])).flatten(),
             payment: Payment::of(sent),
             is_by_id: interaction.is_by_id(),
@@ -294,6 +304,10 @@ fn named_account(reading: &Reading<'_>) -> Option<String> {
         Value::String(id) => id_of(value).map(|_| id.clone()),
         number => id_of(number).map(Into::into),
     })
+}
+
+fn subject_hash(reading: &Reading<'_>) -> Option<u64> {
+    Some(xxh3_64(reading.value(SUBJECTS)?.as_str()?.trim().as_bytes()))
 }
 
 fn is_of_reply(subject: &str) -> bool {

@@ -3,10 +3,9 @@
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
-use crate::thing::FailedRefunds;
 use crate::{
     Conversation, Matter, OptOut, Order, Report, Unclaimed, conversation, matter, opt_out, order,
-    waiting,
+    series, waiting,
 };
 
 /// The story of a customer. Each list has its latest change first.
@@ -32,6 +31,7 @@ impl Story {
         reports.sort_unstable();
         let opt_outs = opt_out::unreviewed(&reports);
         let of_servers = Unclaimed::reports(&reports).map(|own| Self::of(own, rules));
+        series::number(&mut reports);
         let [mut orders, mut matters, mut contacts, mut events] = [(); 4].map(|()| Vec::new());
         for report in reports {
             match report.role {
@@ -41,7 +41,7 @@ impl Story {
                 _ => events.push(report),
             }
         }
-        let orders = order::join(&orders, &FailedRefunds::among(&events), rules);
+        let orders = order::join(&orders, &events, rules);
         let mut matters = matter::join(matters, &mut events);
         let mut conversations = conversation::join(contacts);
         waiting::mark(&mut matters, &mut conversations);

@@ -29,6 +29,7 @@ const EVENTS: &[&str] = &[
     "Live Chat Message Sent",
     "Live Chat Message Received",
     "Payment Failed",
+    "Refund Failed",
 ];
 
 /// Interactions with few ids and times, so that many collide.
@@ -77,6 +78,8 @@ proptest! {
     #[test]
     fn a_second_system_that_reports_the_same_changes_no_total(mut sent in interactions()) {
         sent.retain(|one| one.source == "shop" && one.properties["id"].to_json().is_number());
+        // Without the id of its refund, a repeated failure is another one.
+        sent.retain(|one| one.event.as_deref() != Some("Refund Failed"));
         let once = profile(&sent).orders(DEFAULT);
         sent.extend(sent.clone().into_iter().map(|one| Interaction { source: "pos".into(), ..one }));
         prop_assert_eq!(profile(&sent).orders(DEFAULT), once);

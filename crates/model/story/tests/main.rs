@@ -9,6 +9,7 @@ mod opt_outs;
 mod orders;
 mod own_words;
 mod roles;
+mod systems;
 mod things;
 
 use std::collections::BTreeSet;

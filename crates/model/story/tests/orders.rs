@@ -1,7 +1,7 @@
 //! An order is its id.
 
 use acquaint_profile::rollup::ORDER_ENTRIES_MAX;
-use acquaint_profile::{OrderRules, Timestamp};
+use acquaint_profile::{Flags, Interaction, OrderRules, Profile, Timestamp, fold};
 
 use crate::{DEFAULT, profile, script, story};
 
@@ -30,6 +30,9 @@ fn later_messages_change_the_order() {
         shop: Order Refunded {"order_id": 7, "total": -20} | pay: Order Refunded {"order_id": 7, "total": 20} => [PartiallyRefunded] EUR 1:80.00 -1:20.00
         shop: Order Refunded {"order_id": 7, "total": 40} | shop: Order Refunded {"order_id": 7, "total": 40} => [Refunded] EUR 1:80.00 -2:80.00
         shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} | shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:5.00
+        shop: Order Refunded {"order_id": 7, "total": 10, "refund_id": 1} | shop: Order Refunded {"order_id": 7, "total": 25, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:25.00
+        shop: Order Refunded {"order_id": 7, "total": 25, "refund_id": 1} | pay: Order Refunded {"order_id": 7, "total": 10, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:25.00
+        shop: Order Completed {"order_id": 7, "status": "canceled"} | shop: Order Updated {"order_id": 7, "status": "shipped"} => [Shipped] EUR 1:80.00 -0:0.00
         shop: Order Refunded {"order_id": 7, "total": 20} | shop: Order Refunded {"order_id": 7} => [Refunded] EUR 1:80.00 -2:80.00
         shop: Order Refunded {"order_id": 7, "products": [{"product_id": "k", "quantity": 1}]} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
         shop: Order Refunded {"order_id": 7, "total": "a lot"} => [PartiallyRefunded] EUR 1:80.00 -1:0.00
@@ -57,15 +60,51 @@ fn later_messages_change_the_order() {
 }
 
 #[test]
+fn a_failed_refund_is_neither_in_the_story_nor_in_the_totals() {
+    let table = r#"
+        shop: Order Refunded {"order_id": 7, "total": 80} | pay: Refund Failed {"order_id": 7, "amount": 80} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Refunded {"order_id": 7} | pay: Refund Failed {"order_id": 7, "amount": 80} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Refunded {"order_id": 7, "total": 30} | pay: Refund Failed {"order_id": 7, "amount": 20} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        shop: Order Refunded {"order_id": 7, "total": 30} | pay: Refund Failed {"order_id": 8} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        shop: Order Refunded {"order_id": 7, "total": 30} | web: Refund Failed {"order_id": 7} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        pay: Refund Failed {"order_id": 7} | shop: Order Refunded {"order_id": 7, "total": 30} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": "a"} | shop: Order Refunded {"order_id": 7, "total": 9, "refund_id": "b"} | pay: Refund Failed {"refund_id": "a"} => [PartiallyRefunded] EUR 1:80.00 -1:9.00
+        shop: Order Refunded {"order_id": 7, "total": 5} | shop: Order Refunded {"order_id": 7, "total": 5} | pay: Refund Failed {"order_id": 7, "amount": 5, "refund_id": "a"} | pay: Refund Failed {"order_id": 7, "amount": 5, "refund_id": "a"} => [PartiallyRefunded] EUR 1:80.00 -1:5.00
+        shop: Order Refunded {"order_id": 7, "total": 80, "refund_id": "part"} | pay: Refund Failed {"order_id": 7, "amount": 80} | shop: Order Refunded {"order_id": 7, "total": 20, "refund_id": "part"} => [PartiallyRefunded] EUR 1:80.00 -1:20.00
+        shop: Order Refunded {"order_id": 7, "total": 5} | pay: Order Refunded {"order_id": 7, "total": 5} | pay: Refund Failed {"order_id": 7, "amount": 5} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Refunded {"order_id": 7, "total": 5} | web: Order Refunded {"order_id": 7, "total": 6} | pay: Refund Failed {"order_id": 7} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Refunded {"total": "5 EUR", "refund_id": "a"} | pay: Refund Failed {"refund_id": "a"} => [Placed] EUR 1:80.00 -0:0.00
+    "#;
+    for row in table.trim().lines() {
+        let (lines, expected) = row.split_once(" => ").unwrap();
+        assert_eq!(after(&lines.replace(" | ", "\n"), DEFAULT), expected, "{lines}");
+    }
+}
+
+#[test]
+fn an_imported_order_counts_beside_those_of_pages() {
+    let mut sent = script(
+        r#"import: Order Completed {"order_id": 1, "total": 10}
+        web: Order Completed {"order_id": 2, "total": 150}"#,
+    );
+    let revenue = |sent: &[Interaction]| {
+        profile(sent).orders(DEFAULT).pop_first().unwrap().1.counted.revenue.to_string()
+    };
+    assert_eq!(revenue(&sent), "10.00");
+    sent[0].flags |= Flags::ORDER_SOURCE;
+    assert_eq!(revenue(&sent), "160.00");
+}
+
+#[test]
 fn settings_decide_whose_orders_count_and_join() {
-    let lines = r#"pos: Order Completed {"order_id": 7, "total": "5 EUR"}
+    let lines = r#"pos: Order Completed {"order_id": 7, "total": "75 EUR"}
         web: Order Completed {"order_id": 8, "total": "1 EUR"}
         dhl: Order Shipped {"order_id": 7}"#;
     let [shop, pos, all] = ["shop", "pos", "*"].map(|name| [name.to_owned()].into());
     for (rules, expected) in [
         (OrderRules { sources: &shop, ..DEFAULT }, "[Shipped, Placed] EUR 1:80.00"),
-        (OrderRules { sources: &all, ..DEFAULT }, "[Shipped, Placed] EUR 2:6.00"),
-        (OrderRules { separate: &pos, ..DEFAULT }, "[Shipped, Placed, Placed] EUR 2:85.00"),
+        (OrderRules { sources: &all, ..DEFAULT }, "[Shipped, Placed] EUR 2:76.00"),
+        (OrderRules { separate: &pos, ..DEFAULT }, "[Shipped, Placed, Placed] EUR 2:155.00"),
     ] {
         assert_eq!(after(lines, rules), format!("{expected} -0:0.00"));
     }
@@ -84,17 +123,31 @@ fn an_order_has_its_parcels_and_reasons() {
     assert_eq!(refund.products[0].name.as_deref(), Some("Kettle"));
 }
 
+/// The profile of a long history. Adding each message to the whole sum would take long.
+fn in_parts(sent: &[Interaction]) -> Profile {
+    fold(sent.chunks(100).map(|part| profile(part).rollup))
+}
+
+#[test]
+fn three_hundred_orders_that_are_reported_twice_count_once() {
+    let order =
+        |number| format!("shop: Order Completed {{\"order_id\": {number}, \"total\": 1}}\n");
+    let whole = in_parts(&script(&String::from_iter((0..300).chain(0..300).map(order))));
+    assert_eq!(whole.orders(DEFAULT).pop_first().unwrap().1.counted.orders, 300);
+    assert_eq!(whole.rollup.truncated().next(), None);
+}
+
 #[test]
 fn beyond_the_limit_totals_are_sums_and_are_marked() {
     let order =
         |number| format!("shop: Order Completed {{\"order_id\": {number}, \"total\": 1}}\n");
     for (count, marks) in [(ORDER_ENTRIES_MAX, vec![]), (ORDER_ENTRIES_MAX + 40, vec!["orders"])] {
         let mut sent = script(&String::from_iter((0..count).map(order)));
-        let forwards = profile(&sent);
+        let forwards = in_parts(&sent);
         assert_eq!(Vec::from_iter(forwards.rollup.truncated()), marks);
         assert_eq!(forwards.orders(DEFAULT).pop_first().unwrap().1.counted.orders, count as u64);
         sent.reverse();
-        assert_eq!(profile(&sent), forwards);
+        assert_eq!(in_parts(&sent), forwards);
     }
 }
 
@@ -142,5 +195,5 @@ fn deliveries_displace_no_order_from_the_ledger() {
         ["Completed", "Shipped", "Delivered"]
             .map(|step| format!("shop: Order {step} {{\"order_id\": {number}}}\n"))
     });
-    assert_eq!(profile(&script(&String::from_iter(steps))).rollup.truncated().next(), None);
+    assert_eq!(in_parts(&script(&String::from_iter(steps))).rollup.truncated().next(), None);
 }

@@ -1,10 +1,9 @@
-//! Steps that name nobody, and refunds that fail.
+//! Steps that name nobody.
 
-use acquaint_profile::Flags;
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_story::{Holdings, Report, is_name_of_thing, thing_of_step};
 
-use crate::{DEFAULT, script, story};
+use crate::script;
 
 /// Messages are stored under these names, so no line of this table may change.
 #[test]
@@ -70,33 +69,4 @@ fn a_customer_has_the_steps_of_a_case_from_an_own_message_until_it_moves() {
     let placed = r#"Order Completed {"order_id": "a-long-and-unique-id"}"#;
     assert_eq!(taken(&format!("{refund}\nimport: {placed}")), [0]);
     assert!(taken(&format!("{refund}\nweb: {placed}")).is_empty(), "a public key holds nothing");
-}
-
-#[test]
-fn a_failed_refund_is_none_and_an_order_says_where_the_totals_differ() {
-    let table = r#"
-        shop: Order Refunded {"order_id": 7, "total": 80} | pay: Refund Failed {"order_id": 7, "amount": 80} => Placed 0.00 failed differs
-        shop: Order Refunded {"order_id": 7} | pay: Refund Failed {"order_id": 7, "amount": 80} => Placed 0.00 failed differs
-        shop: Order Refunded {"order_id": 7, "total": 30} | pay: Refund Failed {"order_id": 7, "amount": 20} => PartiallyRefunded 30.00
-        shop: Order Refunded {"order_id": 7, "total": 30} | pay: Refund Failed {"order_id": 8} => PartiallyRefunded 30.00
-        shop: Order Refunded {"order_id": 7, "total": 30} | web: Refund Failed {"order_id": 7} => PartiallyRefunded 30.00
-        pay: Refund Failed {"order_id": 7} | shop: Order Refunded {"order_id": 7, "total": 30} => PartiallyRefunded 30.00
-        shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": "a"} | shop: Order Refunded {"order_id": 7, "total": 9, "refund_id": "b"} | pay: Refund Failed {"refund_id": "a"} => PartiallyRefunded 9.00 failed differs
-        shop: Order Refunded {"order_id": 7, "total": 5} | shop: Order Refunded {"order_id": 7, "total": 5} | pay: Refund Failed {"order_id": 7, "amount": 5, "refund_id": "a"} | pay: Refund Failed {"order_id": 7, "amount": 5, "refund_id": "a"} => PartiallyRefunded 5.00 failed differs
-        shop: Order Refunded {"order_id": 7, "total": 80, "refund_id": "part"} | pay: Refund Failed {"order_id": 7, "amount": 80} | shop: Order Refunded {"order_id": 7, "total": 80, "refund_id": "part"} => Refunded 80.00 failed
-        shop: Order Cancelled {"order_id": 7, "by_id": true} => Cancelled 0.00 differs
-        shop: Order Delivered {"order_id": 7, "by_id": true} => Delivered 0.00
-    "#;
-    let placed = r#"shop: Order Completed {"order_id": 7, "revenue": 80, "currency": "EUR"}"#;
-    for (lines, expected) in table.lines().filter_map(|line| line.split_once(" => ")) {
-        let mut sent = script(&format!("{placed}\n{}", lines.replace(" | ", "\n")));
-        for one in &mut sent {
-            one.flags.set(Flags::BY_ID, one.properties.contains_key("by_id"));
-        }
-        let order = &story(&sent, DEFAULT).orders[0];
-        let marks = [(order.has_failed_refund, " failed"), (order.differs_from_totals, " differs")];
-        let marks = String::from_iter(marks.into_iter().filter(|one| one.0).map(|one| one.1));
-        let found = format!("{:?} {}{marks}", order.state, order.settlement.refunded);
-        assert_eq!(found, expected, "{lines}");
-    }
 }

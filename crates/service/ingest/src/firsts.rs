@@ -1,12 +1,12 @@
 //! The first messages of a kind, which the registry records before they are proposed.
 //!
 //! - From the first order of a server on, the profiles of a workspace without configured sources
-//!   of orders count only the orders of servers.
+//!   of orders count only the orders of servers. An imported order is no such first one.
 //! - From the first message that names nobody on, reads look for such messages.
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
-use acquaint_profile::{Interaction, Trust};
+use acquaint_profile::{Flags, Interaction, Trust};
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 
 use crate::Ingest;
@@ -23,7 +23,11 @@ impl Ingest {
             let mut messages = entries.iter().flat_map(|entry| &entry.batch.messages.messages);
             messages.any(|message| is_of_kind(&message.interaction))
         };
-        if !workspace.order_sources.server_seen && has(is_order_of_server) {
+        let sources = &workspace.order_sources;
+        // The flag of an imported order has another meaning where sources are configured.
+        let switches: fn(&Interaction) -> bool =
+            if sources.names.is_empty() { is_new_order_of_server } else { is_order_of_server };
+        if !sources.server_seen && has(switches) {
             self.record(RegistryCommand::SeeServerOrder { workspace: workspace.id }).await?;
         }
         if !workspace.has_things() && has(Interaction::is_by_id) {
@@ -40,6 +44,10 @@ impl Ingest {
             ))),
         }
     }
+}
+
+fn is_new_order_of_server(interaction: &Interaction) -> bool {
+    is_order_of_server(interaction) && !interaction.flags.contains(Flags::ORDER_SOURCE)
 }
 
 fn is_order_of_server(interaction: &Interaction) -> bool {

@@ -25,7 +25,7 @@ impl Flags {
     /// The message had an identity hash that does not prove its login.
     pub const IDENTITY_UNVERIFIED: Flags = Flags(64);
     /// The message is an order or refund, and its source is in the workspace's list of order
-    /// sources.
+    /// sources. Without such a list, it is an imported order.
     pub const ORDER_SOURCE: Flags = Flags(16);
     /// The message is an order or refund, and its source is missing in this list.
     pub const NO_ORDER_SOURCE: Flags = Flags(32);

@@ -5,6 +5,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::payment::INVOICE_IDS;
 use super::{OrderStep, Reading, Role, id_of};
+use crate::system::is_unique;
 use crate::value::Amount;
 use crate::{Currency, Money, Timestamp, Value};
 
@@ -14,6 +15,8 @@ pub const ORDER_IDS: &[&str] = &["order_id", "order_number", "order_no"];
 pub const AMOUNTS: &[&str] = &["revenue", "total", "value", "amount"];
 /// The same for a refund.
 const REFUND_AMOUNTS: &[&str] = &["refund_amount", "total", "revenue", "value", "amount"];
+/// Properties with the id of a refund, best first.
+const REFUND_IDS: &[&str] = &["refund_id", "credit_note_id", "credit_note_number"];
 /// The products of an order whose prices a refund can take.
 const LINES_MAX: usize = 16;
 /// The quantity 1, in the scale of money.
@@ -37,6 +40,10 @@ pub struct OrderEntry {
     /// Products by the hash of their id: in an order with their price, in a refund without prices
     /// with their quantity.
     pub lines: Vec<(u32, Money)>,
+    /// Whether the id of the order is unique in all systems.
+    pub is_unique: bool,
+    /// Whether the step is the status in a record of the order, and no event with a date.
+    pub is_status: bool,
 }
 
 impl OrderEntry {
@@ -57,14 +64,12 @@ impl Reading<'_> {
         };
         let names = if step == OrderStep::Refunded { REFUND_AMOUNTS } else { AMOUNTS };
         let amount = self.amount(names);
+        let own_step = if step == OrderStep::Placed { self.placement() } else { step };
         let mut entry = OrderEntry {
-            time: self.interaction.time,
-            step: if step == OrderStep::Placed { self.placement() } else { step },
-            order: self.id(self.order_ids()).map(|id| hash(&id)),
             amount: amount.as_ref().map(|amount| amount.money),
             currency: self.currency().or(amount.and_then(|amount| amount.currency)),
-            refund: None,
-            lines: Vec::new(),
+            is_status: step.confirms() && matches!(self.verb(), "updated" | "changed"),
+            ..self.bare_entry(own_step, self.order_ids())
         };
         match step {
             OrderStep::Placed | OrderStep::Updated => {
@@ -82,15 +87,36 @@ impl Reading<'_> {
 
     /// The second entry of a message that places or updates an order, and has its status.
     pub fn status_entry(&self) -> Option<OrderEntry> {
-        Some(OrderEntry {
+        let step = self.status_step()?;
+        Some(OrderEntry { is_status: true, ..self.bare_entry(step, self.order_ids()) })
+    }
+
+    /// The entry of a server's message that a refund has failed.
+    pub fn failure_entry(&self) -> Option<OrderEntry> {
+        if self.role != Role::Failure || self.event != "refund_failed" || self.is_public() {
+            return None;
+        }
+        let entry = OrderEntry {
+            amount: self.amount(REFUND_AMOUNTS).map(|amount| Money(amount.money.0.abs())),
+            refund: self.id(REFUND_IDS).map(|id| hash(&id)),
+            ..self.bare_entry(OrderStep::RefundFailed, ORDER_IDS)
+        };
+        (entry.order.is_some() || entry.refund.is_some()).then_some(entry)
+    }
+
+    fn bare_entry(&self, step: OrderStep, ids: &[&str]) -> OrderEntry {
+        let id = self.id(ids);
+        OrderEntry {
             time: self.interaction.time,
-            step: self.status_step()?,
-            order: self.id(self.order_ids()).map(|id| hash(&id)),
+            step,
+            order: id.as_deref().map(hash),
             amount: None,
             currency: None,
             refund: None,
             lines: Vec::new(),
-        })
+            is_unique: id.as_deref().is_some_and(is_unique),
+            is_status: false,
+        }
     }
 
     fn currency(&self) -> Option<Currency> {
@@ -104,8 +130,7 @@ impl Reading<'_> {
     }
 
     fn complete_refund(&self, entry: &mut OrderEntry) {
-        entry.refund =
-            self.id(&["refund_id", "credit_note_id", "credit_note_number"]).map(|id| hash(&id));
+        entry.refund = self.id(REFUND_IDS).map(|id| hash(&id));
         if let Some(amount) = &mut entry.amount {
             // Some senders write the refunded amount as a negative number.
             amount.0 = amount.0.abs();

@@ -172,6 +172,8 @@ pub enum OrderStep {
     Billed,
     /// A period of a subscription is paid.
     Renewed,
+    /// An earlier refund has not reached the customer. The role of its message is a failure.
+    RefundFailed,
 }
 
 impl OrderStep {

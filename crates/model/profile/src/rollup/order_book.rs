@@ -2,19 +2,21 @@
 //!
 //! - Each sender has its own book. Whose orders count is decided when the ledger is read, and no
 //!   sender displaces the entries of another.
-//! - A book keeps its newest entries. Older ones, and those without an id, are only added up.
+//! - A book keeps as many entries as a story reads. Older ones are only added up, and so are plain
+//!   orders without an id, which no other message can change.
 //! - Payments, shipments and deliveries have a limit of their own, so they displace no order.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::{CURRENCIES_MAX, Purchases, Sample, Sender};
 use crate::reading::{OrderEntry, OrderStep, Reading};
-use crate::{Currency, Monoid, OrderRules, Orders, Settlement};
+use crate::{Currency, Flags, Monoid, OrderMessage, OrderRules, Orders, Settlement};
 
 /// The maximum number of entries of one sender that are joined by their order.
-pub const ORDER_ENTRIES_MAX: usize = 256;
+pub const ORDER_ENTRIES_MAX: usize = 4_000;
 /// The same for the entries that only confirm an order.
 const CONFIRMATIONS_MAX: usize = 2 * ORDER_ENTRIES_MAX;
 /// The maximum number of senders of orders.
@@ -26,6 +28,8 @@ pub struct OrderBook {
     books: BTreeMap<Sender, Book>,
     /// Whether the book of a sender was dropped.
     pub(crate) lacks_senders: bool,
+    /// Whether a server has placed an order that is not imported.
+    pub(crate) has_server_order: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,8 +56,12 @@ impl Book {
 
     fn absorb(&mut self, other: Self) {
         self.sums.absorb(other.sums);
+        // Most entries arrive in the order of time.
+        let is_sorted = self.entries.last() <= other.entries.first();
         self.entries.extend(other.entries);
-        self.entries.sort();
+        if !is_sorted {
+            self.entries.sort();
+        }
         if self.entries.len() > ORDER_ENTRIES_MAX {
             self.keep_newest(ORDER_ENTRIES_MAX, |step| !step.confirms());
             self.keep_newest(CONFIRMATIONS_MAX, OrderStep::confirms);
@@ -73,8 +81,10 @@ impl Book {
 impl OrderBook {
     /// The ledger of one interaction.
     pub(super) fn of(reading: &Reading<'_>) -> Self {
-        let Some(mut entry) = reading.order_entry() else { return Self::default() };
-        let (status, mut book) = (reading.status_entry(), Book::new());
+        let Some(mut entry) = reading.order_entry().or_else(|| reading.failure_entry()) else {
+            return Self::default();
+        };
+        let mut status = reading.status_entry();
         if entry.step.confirms() {
             (entry.amount, entry.currency) = (None, None);
         }
@@ -85,13 +95,27 @@ impl OrderBook {
         if !is_needed && status.is_none() {
             return Self::default();
         }
-        if entry.order.is_some() {
+        let is_of_server = !reading.is_public();
+        let is_imported = reading.interaction.flags.contains(Flags::ORDER_SOURCE);
+        let has_server_order = entry.step.places() && is_of_server && !is_imported;
+
+        let is_stopped = status.as_ref().is_some_and(|status| !status.step.confirms());
+        let needs_settling = entry.step == OrderStep::Refunded || entry.step.places() && is_stopped;
+        if entry.order.is_none() && needs_settling {
+            // The message is an order of its own, as in a story.
+            let id = reading.interaction.message_id.as_str().as_bytes();
+            entry.order = Some(xxh3_64_with_seed(id, entry.time.0.unsigned_abs()));
+            status = status.map(|status| OrderEntry { order: entry.order, ..status });
+        }
+        let mut book = Book::new();
+        if entry.order.is_some() || entry.step == OrderStep::RefundFailed {
             book.entries.extend(is_needed.then_some(entry).into_iter().chain(status));
             book.entries.sort();
-        } else if status.is_none_or(|status| status.step.confirms()) {
+        } else {
             book.add_up(&entry);
         }
-        Self { books: [(Sender::of(reading), book)].into(), lacks_senders: false }
+        let books = [(Sender::of(reading), book)].into();
+        Self { books, lacks_senders: false, has_server_order }
     }
 
     /// Whether it has nothing.
@@ -111,20 +135,14 @@ impl OrderBook {
         self.lacks_senders || self.books.values().any(|book| book.sums.truncated)
     }
 
-    /// Whether a server has placed an order.
-    pub(crate) fn has_server_order(&self) -> bool {
-        self.books.iter().filter(|(sender, _)| !sender.public).any(|(_, book)| {
-            book.entries.iter().any(|entry| entry.step.places())
-                || book.sums.entries.values().any(|sum| sum.orders > 0)
-        })
-    }
-
     /// The totals by currency.
     pub(crate) fn totals(&self, rules: &OrderRules<'_>) -> BTreeMap<Currency, Orders> {
         let mut totals: BTreeMap<Currency, Orders> = BTreeMap::new();
-        let mut entries = Vec::new();
+        let mut messages = Vec::new();
         for (sender, book) in &self.books {
-            entries.extend(book.entries.iter().map(|entry| (sender, entry)));
+            for entry in &book.entries {
+                messages.push(OrderMessage::new(messages.len(), sender, entry, None));
+            }
             for (currency, sum) in &book.sums.entries {
                 if rules.counts(sender) {
                     totals.entry(*currency).or_default().counted.merge(sum);
@@ -133,10 +151,11 @@ impl OrderBook {
                 }
             }
         }
-        entries.sort_by_key(|(sender, entry)| rules.key(sender, entry));
-        for order in entries.chunk_by(|a, b| rules.key(a.0, a.1) == rules.key(b.0, b.1)) {
-            Settlement::all(order, rules).iter().for_each(|one| one.add_to(&mut totals));
-        }
+        OrderMessage::settle(messages, rules, |_, settlements| {
+            for settlement in &settlements {
+                settlement.add_to(&mut totals);
+            }
+        });
         totals
     }
 }
@@ -156,6 +175,7 @@ impl Monoid for OrderBook {
             return;
         }
         self.lacks_senders |= other.lacks_senders;
+        self.has_server_order |= other.has_server_order;
         for (sender, book) in other.books {
             self.books.entry(sender).or_insert_with(Book::new).absorb(book);
         }

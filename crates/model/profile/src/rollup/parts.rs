@@ -16,6 +16,7 @@ use super::{
     PREFERENCES_MAX, Precedence, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
 };
 use crate::reading::OrderStep;
+use crate::system::System;
 use crate::{Currency, Money, Monoid, Thousandths, Timestamp, Value};
 
 /// A choice among the large parts of a rollup. The small ones, such as consents, are always read.
@@ -160,7 +161,8 @@ impl PartReader {
         if self.parts.ledger {
             return fields.next();
         }
-        let (notable, books, mut is_truncated): (_, Vec<BookForm>, bool) = fields.next()?;
+        let (notable, books, mut is_truncated, _has_server_order): (_, Vec<BookForm>, bool, bool) =
+            fields.next()?;
         for (_sender, Count(entries, _), Count(currencies, _), lacks_entries) in books {
             self.order_entries.add(entries);
             self.senders_and_currencies.add(1 + currencies);
@@ -181,11 +183,12 @@ type PreferenceForm<'a> = Statement<
     (ValueForm<'a>, Thousandths, Option<Timestamp>),
 >;
 type GroupForm<'a> = Statement<'a, &'a str, Count<(&'a str, ValueForm<'a>)>>;
-type BookForm<'a> = ((bool, &'a str), Count<OrderForm>, Count<(Currency, Purchases)>, bool);
+type BookForm<'a> = ((bool, &'a str, System), Count<OrderForm>, Count<(Currency, Purchases)>, bool);
 type OrderForm = (
     (Timestamp, OrderStep, Option<u64>),
     (Option<Money>, Option<Currency>, Option<u64>),
     Count<(u32, Money)>,
+    (bool, bool),
 );
 
 /// A value. What it nests is decoded as a [`Value`], which bounds the depth.

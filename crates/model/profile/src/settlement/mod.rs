@@ -5,17 +5,22 @@
 //!   the order leads, and lower ones change nothing.
 //! - The latest step decides whether the order counts. A cancelled or unpaid order is neither
 //!   revenue nor refund.
-//! - Refunds never exceed their order.
+//! - Refunds never exceed their order. A later message of its sender restates a refund.
 
+mod failed_refunds;
+mod orders;
 mod renewals;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use orders::OrderMessage;
 pub use renewals::Doubt;
 
 use crate::reading::{OrderEntry, OrderStep};
 use crate::rollup::{Purchases, Sender};
 use crate::{Currency, Money, Monoid, Orders, Timestamp};
+
+const DAY_MS: i64 = 86_400_000;
 
 /// The settings of a workspace for its orders.
 #[derive(Debug, Clone, Copy)]
@@ -43,12 +48,6 @@ impl OrderRules<'_> {
             true => !(public && self.servers_only),
             false => self.sources.contains(source) || self.sources.contains(Self::ALL_SOURCES),
         }
-    }
-
-    /// The value that all entries of an order share. `None` without an id.
-    pub fn key<'s>(&self, sender: &'s Sender, entry: &OrderEntry) -> Option<(u64, &'s str)> {
-        let is_separate = self.separate.contains(&sender.source);
-        Some((entry.order?, if is_separate { &sender.source } else { "" }))
     }
 
     fn rank(&self, sender: &Sender) -> Rank {
@@ -125,7 +124,7 @@ impl Settlement {
         let mut entries = all.to_vec();
         entries.retain(|(sender, _)| own.follows(sender, rules));
         entries.sort_by_key(|(_, entry)| precedence(entry));
-        let stop = entries.iter().fold(None, |stop, (_, entry)| stop_after(stop, entry.step));
+        let stop = entries.iter().fold(None, |stop, (_, entry)| stop_after(stop, entry));
         own.is_unpaid = stop == Some(OrderStep::Unpaid);
         own.is_cancelled = stop.is_some() && !own.is_unpaid;
 
@@ -200,8 +199,10 @@ impl Settlement {
     fn refund(&mut self, entries: &[Sent<'_>], prices: &[(u32, Money)]) {
         let (mut ids, mut by_sender, mut taken) =
             (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
+        let restated = latest_statements(entries);
         for (sender, entry) in entries {
-            let amount = entry.refunded(prices);
+            let latest = entry.refund.and_then(|id| restated.get(&(*sender, id)).copied());
+            let amount = latest.unwrap_or(entry).refunded(prices);
             let own: &mut u32 = by_sender.entry((*sender, amount)).or_default();
             let all: &mut u32 = taken.entry(amount).or_default();
             *own += 1;
@@ -248,6 +249,20 @@ impl Settlement {
     }
 }
 
+/// The latest of each sender's sorted entries about each refund. At one time, the lowest amount
+/// holds, because a shop repeats a refund that has failed with the amount 0.
+fn latest_statements<'e>(refunds: &[Sent<'e>]) -> BTreeMap<(&'e Sender, u64), &'e OrderEntry> {
+    let mut latest = BTreeMap::new();
+    for &(sender, entry) in refunds {
+        let Some(id) = entry.refund else { continue };
+        let known: &mut &OrderEntry = latest.entry((sender, id)).or_insert(entry);
+        if entry.time > known.time {
+            *known = entry;
+        }
+    }
+    latest
+}
+
 /// The rank of the leading sender.
 fn lead(entries: &[Sent<'_>], rules: &OrderRules<'_>) -> Rank {
     let claims = entries.iter().map(|(sender, entry)| {
@@ -270,12 +285,12 @@ fn precedence(entry: &OrderEntry) -> (Timestamp, u8) {
 }
 
 /// The step that keeps an order from counting, after a further step.
-fn stop_after(stop: Option<OrderStep>, step: OrderStep) -> Option<OrderStep> {
+fn stop_after(stop: Option<OrderStep>, entry: &OrderEntry) -> Option<OrderStep> {
     use OrderStep::{Cancelled, Delivered, Refunded, Shipped, Unpaid, Updated, Void};
-    match step {
+    match entry.step {
         // A table of orders has the final status in a row with the dates of earlier steps.
-        Shipped | Delivered | Cancelled if stop == Some(Void) => stop,
-        Cancelled | Void | Unpaid => Some(step),
+        Shipped | Delivered | Cancelled if stop == Some(Void) && !entry.is_status => stop,
+        Cancelled | Void | Unpaid => Some(entry.step),
         Updated | Refunded => stop,
         _ => None,
     }

@@ -6,12 +6,11 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use super::{Sent, stop_after};
+use super::{DAY_MS, Sent, stop_after};
 use crate::Timestamp;
 use crate::reading::{OrderEntry, OrderStep};
 use crate::rollup::Sender;
 
-const DAY_MS: i64 = 86_400_000;
 /// The shortest time between two payments without invoices. Senders retry for some days.
 const PERIOD_DAYS_MIN: i64 = 6;
 /// The whole days of a month, a quarter and a year, with the delay of a billing run.
@@ -62,7 +61,7 @@ pub(super) fn periods<'a>(entries: impl Iterator<Item = &'a Sent<'a>>) -> Vec<Pe
             period.add(entry);
         }
         period.shops.extend((entry.step == OrderStep::Placed).then_some(*sender));
-        period.stop = stop_after(period.stop, entry.step);
+        period.stop = stop_after(period.stop, entry);
     }
     earlier.push(period);
     earlier

@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use acquaint_profile::reading::{ContactStep, MatterStep, ORDER_IDS, Reading, Role};
-use acquaint_profile::{Money, Value};
+use acquaint_profile::Value;
+use acquaint_profile::reading::{ContactStep, MatterStep, Reading, Role};
 use serde::{Deserialize, Serialize};
 
 /// The standard name of the event.
@@ -14,9 +14,6 @@ pub const REFUND_FAILED: &str = "refund_failed";
 pub(crate) struct Payment {
     pub(crate) payment: Option<String>,
     pub(crate) refund: Option<String>,
-    /// The order and the amount of a failed refund.
-    pub(super) order: Option<String>,
-    pub(super) amount: Option<Money>,
 }
 
 impl Payment {
@@ -26,12 +23,7 @@ impl Payment {
         }
         let id = |names| reading.id(names).map(Cow::into_owned);
         let (payment, refund) = (id(&["payment_id"]), id(&["refund_id"]));
-        let is_failure = reading.event == REFUND_FAILED;
-        let order = is_failure.then(|| id(ORDER_IDS)).flatten();
-        let amount = is_failure.then(|| Money::parse(reading.value(&["refund_amount", "amount"])?));
-        let amount = amount.flatten().map(|money| Money(money.0.abs()));
-        (payment.is_some() || refund.is_some() || order.is_some())
-            .then(|| Box::new(Self { payment, refund, order, amount }))
+        (payment.is_some() || refund.is_some()).then(|| Box::new(Self { payment, refund }))
     }
 }
 

@@ -8,7 +8,6 @@
 //! - A step without a customer never begins a thing, and is never the customer's word.
 //! - Names are frozen, because messages are stored under them.
 
-mod failed_refunds;
 mod holding;
 pub(crate) mod marks;
 
@@ -19,7 +18,6 @@ use acquaint_profile::reading::{
     Side, WORDS,
 };
 
-pub(crate) use failed_refunds::FailedRefunds;
 pub use holding::{Holding, Holdings};
 pub use marks::REFUND_FAILED;
 

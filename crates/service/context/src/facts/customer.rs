@@ -1,7 +1,6 @@
 //! The identity, the value and the traits of a customer.
 
 use acquaint_api::profiles::{ProfileBody, TraitBody};
-use acquaint_api::story::NOT_IN_TOTALS_NOTE;
 
 use super::line::SENDER_NAME;
 use super::{Fact, Rank, counted, named_channel, trait_value, value_text, words_of};
@@ -180,14 +179,6 @@ fn add_value(profile: &ProfileBody, facts: &mut Vec<Fact>) {
         }
         if money.cancelled > 0 {
             text += &format!("; {} more cancelled", money.cancelled);
-        }
-        let orders = profile.story.iter().flat_map(|story| &story.orders);
-        let corrected = orders.filter(|order| {
-            order.currency.as_deref().unwrap_or("XXX") == currency
-                && order.note.as_ref().is_some_and(|note| note.contains(NOT_IN_TOTALS_NOTE))
-        });
-        if let count @ 1.. = corrected.count() as u64 {
-            text += &format!(" (without later corrections of {})", counted(count, "order"));
         }
         facts.push(Fact::new(Section::Value, text));
     }

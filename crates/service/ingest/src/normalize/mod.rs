@@ -159,6 +159,7 @@ impl Normalizer<'_> {
         }
         if !is_recorded {
             interaction.flags |= order_sources::flags(&self.workspace.order_sources, &interaction);
+            interaction.flags |= order_sources::import_flags(self.workspace, &interaction);
         }
         Ok((interaction, receipt.trust))
     }

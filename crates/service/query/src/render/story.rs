@@ -95,7 +95,6 @@ fn note(order: &Order) -> Option<String> {
         order.is_invoice.then_some(api::PAID_INVOICE_NOTE),
         order.settlement.doubt.map(doubt),
         order.has_failed_refund.then_some("a refund that has failed is left out"),
-        order.differs_from_totals.then_some(api::NOT_IN_TOTALS_NOTE),
     ];
     Some(Vec::from_iter(parts.into_iter().flatten()).join("; ")).filter(|note| !note.is_empty())
 }
@@ -115,7 +114,9 @@ fn doubt(doubt: Doubt) -> &'static str {
 fn step(Step { step, time, reason, products, details }: Step) -> OrderStepBody {
     let state = match step {
         OrderStep::Placed | OrderStep::Billed | OrderStep::Renewed => api::OrderState::Placed,
-        OrderStep::Updated | OrderStep::Unpaid | OrderStep::Paid => api::OrderState::Updated,
+        OrderStep::Updated | OrderStep::Unpaid | OrderStep::Paid | OrderStep::RefundFailed => {
+            api::OrderState::Updated
+        }
         OrderStep::Shipped => api::OrderState::Shipped,
         OrderStep::Delivered => api::OrderState::Delivered,
         OrderStep::Cancelled | OrderStep::Void => api::OrderState::Cancelled,

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use acquaint_profile::reading::{Aliases, OrderEntry, OrderStep, Reading};
 use acquaint_profile::rollup::Sender;
+use acquaint_profile::system::System;
 use acquaint_profile::{
     Channel, Currency, Flags, Identifier, Identifiers, Interaction, Kind, MessageId, Money,
     OrderRules, Settlement, Timestamp, Trust, Value,
@@ -84,7 +85,8 @@ impl OrderTally {
     }
 
     fn settle(&mut self, steps: &[OrderEntry]) {
-        let (sender, none) = (Sender { public: false, source: String::new() }, BTreeSet::new());
+        let sender = Sender { public: false, source: String::new(), system: System::Source };
+        let none = BTreeSet::new();
         let rules = OrderRules { sources: &none, separate: &none, servers_only: false };
         let sent: Vec<_> = steps.iter().map(|step| (&sender, step)).collect();
         for order in Settlement::all(&sent, &rules) {

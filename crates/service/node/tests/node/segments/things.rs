@@ -1,7 +1,6 @@
 //! Messages that name nobody follow the ids of orders, tickets and conversations.
 
 use acquaint_api::experience::QueueName;
-use acquaint_api::story::NOT_IN_TOTALS_NOTE;
 use acquaint_api::tracking::{Message, RejectReason, VerdictKind};
 use acquaint_api::{NdjsonStream, ProfileQuery, Service};
 use acquaint_node::{IngestOptions, NodeService};
@@ -75,7 +74,7 @@ async fn check_life(shop: &Shop) {
     assert_eq!(waiting(shop).await, "eve cy");
     let ada = story(&shop.service, "ada").await;
     assert_eq!([&ada["orders"][0]["state"], &ada["matters"][0]["state"]], ["placed", "closed"]);
-    assert!(ada["orders"][0]["note"].as_str().unwrap().contains(NOT_IN_TOTALS_NOTE), "{ada}");
+    assert_eq!(ada["orders"][0]["note"], "a refund that has failed is left out");
     let page = shop.service.orders("user_id:ada", &Default::default()).await.unwrap();
     assert_eq!(json!(page.orders), ada["orders"]);
     for (user, words, has_them) in
