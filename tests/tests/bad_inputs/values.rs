@@ -142,7 +142,7 @@ fn times() -> Vec<Row> {
         message(
             "the 30th of February",
             with("timestamp", json!("2026-02-30T00:00:00Z")),
-            Noted("time_dropped"),
+            Rejected("invalid_time"),
         ),
         message(
             "the year 1",

@@ -48,7 +48,7 @@ pub enum RejectReason {
     TooManyIdentifiers,
     /// The depth, length or number of values exceeds a limit.
     ValueOverBound,
-    /// No longer sent: a time that cannot be read gets the note `time_dropped`.
+    /// The message has a date that cannot be read.
     InvalidTime,
     /// The message is from an export, and the sender lacks the scope `restore`.
     NotAllowed,

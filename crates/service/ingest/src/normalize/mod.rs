@@ -18,6 +18,7 @@ pub(crate) mod order_sources;
 mod receipt;
 pub(crate) mod rudderstack;
 pub(crate) mod time;
+mod time_text;
 mod vendor_ids;
 
 use std::collections::BTreeMap;

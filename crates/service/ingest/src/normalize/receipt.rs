@@ -29,6 +29,8 @@ impl Receipt {
     /// The receipt of a message from its sender.
     pub(crate) fn new(normalizer: &Normalizer<'_>, message: &Message) -> Result<Self, Refused> {
         let aliases = &normalizer.workspace.story.aliases;
+        time::check_form(message, aliases)
+            .map_err(|detail| (RejectReason::InvalidTime, detail.to_owned()))?;
         let resolved =
             time::resolve(message, normalizer.received, normalizer.delivery.retry_ms, aliases);
         let mut flags = resolved.flags;

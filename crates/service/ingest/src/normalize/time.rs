@@ -9,11 +9,13 @@
 //!   `timestamp` is already corrected.
 //! - A time later than receipt by more than [`FUTURE_TOLERANCE_MS`] is replaced by the time of
 //!   receipt, and the interaction gets a flag.
-//! - A time in another format is ignored, with a flag. So is one before [`TIME_MIN`]: zero times of
-//!   other systems, and seconds that were read as milliseconds. It is never read as another time.
+//! - A time without an offset is read in UTC, with a flag. If it can be the present in some zone,
+//!   it is ignored instead.
+//! - A text that states no time is ignored, with a flag. So is a time before [`TIME_MIN`]. A date
+//!   that cannot be read [rejects](check_form) its message.
 //! - Without any of them, the time is that of receipt. A retry has the time of its first attempt,
 //!   unless it is an opt-out.
-//! - Only a consent can have a day without a time. It has no zone either, so an opt-out counts when
+//! - A consent can have a day without a time. It has no zone either, so an opt-out counts when
 //!   the day has ended everywhere. A grant counts at its start in UTC, and is doubtful.
 //! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
 //!   future gets a flag, and lifts no opt-out.
@@ -23,6 +25,7 @@ use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Timestamp};
 
 use super::consents::{Consents, is_imported, is_undated};
+use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, readable};
 
 /// The difference between the clocks of sender and receiver that is ignored.
 const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
@@ -33,10 +36,6 @@ const CONSENT_TOLERANCE_MS: i64 = 2_000;
 
 /// The libraries that write `sentAt` when they close a batch, and keep it while they are offline.
 const QUEUEING_LIBRARIES: [&str; 3] = ["analytics-swift", "analytics-kotlin", "analytics-csharp"];
-
-/// The earliest time of an interaction, 1970-02-01. Until the year 2054, seconds since 1970 that
-/// were read as milliseconds are earlier.
-const TIME_MIN: Timestamp = Timestamp(31 * 86_400_000);
 
 /// The time from the start of a day in UTC to its last millisecond in the last zone, UTC−12.
 const DAY_END_MS: i64 = 36 * 3_600_000 - 1;
@@ -58,6 +57,9 @@ pub(crate) fn resolve(
 ) -> Resolved {
     let consents = Consents::of(message, aliases);
     if let Some(resolved) = consent_on_day(message, &consents, received) {
+        return resolved;
+    }
+    if let Some(resolved) = past_without_offset(message, &consents, received) {
         return resolved;
     }
     let mut flags = Flags::NONE;
@@ -123,6 +125,41 @@ fn consent_on_day(message: &Message, consents: &Consents, received: Timestamp) -
     Some(Resolved { time: time.min(received), flags })
 }
 
+/// The texts that can give a message its time, the best first.
+fn stated_texts(message: &Message) -> impl Iterator<Item = &str> {
+    [&message.timestamp, &message.original_timestamp].into_iter().flatten().map(String::as_str)
+}
+
+/// The time of a message that has no offset, and is over in every zone. For any other, the receipt
+/// is nearer to the truth than a guessed zone.
+fn past_without_offset(
+    message: &Message,
+    consents: &Consents,
+    received: Timestamp,
+) -> Option<Resolved> {
+    if stated_texts(message).any(|text| readable(text).is_some()) {
+        return None;
+    }
+    let local = stated_texts(message).find_map(LocalTime::parse)?;
+    if local.in_utc < TIME_MIN || local.latest >= received {
+        return None;
+    }
+    let mut flags = Flags::TIME_CORRECTED;
+    flags.set(Flags::TIME_DOUBTFUL, consents.has_grant);
+    Some(Resolved { time: if consents.has_opt_out { local.latest } else { local.in_utc }, flags })
+}
+
+/// Refuses a message whose date cannot be read: at its receipt, it would outrank newer messages.
+/// An opt-out may do so, and is never refused.
+pub(crate) fn check_form(message: &Message, aliases: &Aliases) -> Result<(), &'static str> {
+    let is_unknown = stated_texts(message).next().is_some_and(is_unknown_form)
+        && stated_texts(message).all(|text| readable(text).is_none());
+    if is_unknown && !Consents::of(message, aliases).has_opt_out {
+        return Err("cannot read the time: expected a form like 2025-01-31T12:00:00Z");
+    }
+    Ok(())
+}
+
 /// The age that a message states, before any correction. A late message and a slow clock look
 /// the same.
 #[derive(Clone, Copy, Debug, Default)]
@@ -148,10 +185,6 @@ impl SenderTime {
                 || message.context.get("followUp").is_some_and(|flag| *flag == true),
         }
     }
-}
-
-fn readable(text: &str) -> Option<Timestamp> {
-    Timestamp::parse_rfc3339(text).ok().filter(|time| *time >= TIME_MIN)
 }
 
 fn is_queued(message: &Message) -> bool {
@@ -247,24 +280,42 @@ mod tests {
     }
 
     #[test]
+    fn a_time_without_an_offset_is_read_unless_it_can_be_the_present() {
+        let at = |time: &str| json!({"timestamp": time});
+        check(at("2024-03-01 12:00:00"), "2024-03-01T12:00:00.000Z", Flags::TIME_CORRECTED);
+        check(at("2024-03-01"), "2024-03-01T00:00:00.000Z", Flags::TIME_CORRECTED);
+        check(json!({"timestamp": 1_709_294_400_000_i64}), "2024-03-01T12:00:00.000Z", Flags::NONE);
+        // It is 04:00 in Los Angeles.
+        check(at("2026-01-31T04:00:00"), RECEIVED, Flags::TIME_DROPPED);
+        let decided = |granted: bool| {
+            let consent = json!({"categoryPreferences": {"ads": granted}});
+            json!({"timestamp": "2024-03-01T10:00:00", "context": {"consent": consent}})
+        };
+        check(decided(false), "2024-03-01T22:00:00.000Z", Flags::TIME_CORRECTED);
+        let doubtful = Flags::TIME_CORRECTED | Flags::TIME_DOUBTFUL;
+        check(decided(true), "2024-03-01T10:00:00.000Z", doubtful);
+    }
+
+    #[test]
+    fn a_date_that_cannot_be_read_rejects_all_but_an_opt_out() {
+        for (event, is_accepted) in [("Signed In", false), ("Unsubscribed", true)] {
+            let text =
+                json!({"type": "track", "userId": "u", "event": event, "timestamp": "01/02/2024"});
+            let message = Message::from_json(text, None).unwrap();
+            assert_eq!(check_form(&message, &Aliases::default()).is_ok(), is_accepted, "{event}");
+        }
+    }
+
+    #[test]
     fn a_time_that_cannot_be_read_is_never_read_as_another() {
         for value in [
             json!("yesterday"),
-            json!("1735689600"),
-            json!("1735689600000"),
-            json!(1_735_689_600),
-            json!(1_735_689_600_000_i64),
-            json!(1_735_689_600.5),
             json!(0),
             json!("0"),
             json!(true),
             json!([]),
             json!({"seconds": 1_735_689_600}),
-            json!("2025-01-01T12:00:00"),
-            json!("2025-01-01 12:00:00"),
-            json!("2025-01-01"),
             json!("01/02/2025 10:00"),
-            json!("2025-01-01T12:00:00.029:Z"),
             json!("2025-02-30T12:00:00Z"),
             json!("0000-00-00 00:00:00"),
             json!("0001-01-01T00:00:00Z"),

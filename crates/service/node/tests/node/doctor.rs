@@ -169,8 +169,8 @@ async fn invalid_messages_are_found() {
     };
     let future = with("timestamp", json!("2999-01-01T00:00:00Z"));
     check_web("a clock is ahead", each(future), "wrong_clock web - 12").await;
-    let seconds = with("timestamp", json!("31.10.2025 14:05"));
-    check_web("a time in another format", each(seconds), "unreadable_time web - 12").await;
+    let no_date = with("timestamp", json!("Invalid Date"));
+    check_web("a text that is no time", each(no_date), "unreadable_time web - 12").await;
     let mut lost = each(registered);
     lost.push(json!({"type": "track", "event": "Lost"}));
     check_web("a message without identifiers", lost, "missing_identifier web - 1").await;

@@ -112,7 +112,7 @@ fn of_messages(
         noted(Note::TimeDropped),
         (
             FindingCode::UnreadableTime,
-            "had a time in an unknown format. Such messages count at their time of receipt.",
+            "had no usable time. Such messages count at their time of receipt.",
             "Send `timestamp` in the format `2026-01-31T12:00:00Z`.",
         ),
     );
