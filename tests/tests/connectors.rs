@@ -188,6 +188,27 @@ async fn a_raw_mail_is_a_conversation() {
 }
 
 #[tokio::test]
+async fn a_mail_that_comes_by_connector_and_by_import_counts_once() {
+    let server = start().await;
+    let mail = |number: u32| {
+        format!(
+            "From: ada@example.com\nTo: help@shop.example\nMessage-ID: <{number}@example.com>\n\
+             Date: Mon, 5 Jan 2026 10:0{number}:00 +0000\nSubject: Parcel\n\nWhere is it?\n"
+        )
+    };
+    assert_eq!(post(&server, "mail", "url-secret", mail(1)).await.0, 200);
+    let path = server.dir().join("one.eml");
+    for number in [1, 2] {
+        write(&server, "one.eml", &mail(number));
+        let arguments = ["import", path.to_str().unwrap(), "--company", "shop.example"];
+        run_command(&server, &arguments).unwrap();
+    }
+    assert_eq!(post(&server, "mail", "url-secret", mail(2)).await.0, 200);
+    let (_, ada) = server.get("/v1/profiles/email:ada@example.com?consistency=strong").await;
+    assert_eq!(ada["events"]["Email Received"], 2, "{ada}");
+}
+
+#[tokio::test]
 async fn a_large_mail_is_stored_and_all_that_is_left_out_has_a_reason() {
     let server = start().await;
     let mail = |rest: &str| format!("From: ada@example.com\nTo: help@shop.example\n{rest}");

@@ -179,9 +179,7 @@ impl Ingest {
             history_ms: self.local.config().experience.history_ms(),
         };
         let mut request = self.normalize_all(&normalizer, messages, &mut permit).await?;
-        if origin != Origin::Connector {
-            self.drop_stored_contacts(&workspace, &mut request).await?;
-        }
+        self.drop_stored_twins(origin, &workspace, &mut request).await?;
         if !request.undated.is_empty() {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }

@@ -25,11 +25,11 @@ pub mod expiry;
 mod firsts;
 mod ingest;
 mod metrics;
-mod named_contacts;
 mod normalize;
 mod options;
 mod returns;
 mod statements;
+mod stored_twins;
 mod things;
 
 pub use accepted::accepted_message;

@@ -1,0 +1,137 @@
+//! Messages that are stored in another form. A replica would count them again, so they are looked
+//! up before the proposal.
+//!
+//! - An import tells people at one address apart by a suffix of the id that it derives, which
+//!   depends on the other rows of the list. A vendor id depends on the mapping.
+//! - A mail has the id `line-HASH` in an import, and `CONNECTOR:mail-HASH` in a connector.
+
+use acquaint_access::Workspace;
+use acquaint_api::tracking::VerdictKind;
+use acquaint_error::Error;
+use acquaint_profile::{
+    Identifier, Identifiers, Interaction, MessageId, StrandId, Trust, strand_id,
+};
+use acquaint_storage::row::SeenRow;
+use acquaint_storage::{Key, MessageHash, Read, Slot};
+
+use crate::Ingest;
+use crate::ingest::NormalizedRequest;
+use crate::normalize::Origin;
+use crate::statements::without_name;
+
+/// The preset of connectors for mail, and the start of the ids that the reader of mails gives.
+const MAIL_PRESET: &str = "mail";
+const MAIL_PREFIX: &str = "mail-";
+
+/// Another form of a message, under the same anchor.
+struct Twin {
+    message: MessageHash,
+    /// Without one, any identifiers match.
+    strand: Option<StrandId>,
+}
+
+impl Ingest {
+    /// Removes such messages from a request, as duplicates.
+    pub(crate) async fn drop_stored_twins(
+        &self,
+        origin: Origin,
+        workspace: &Workspace,
+        request: &mut NormalizedRequest,
+    ) -> Result<(), Error> {
+        let connectors =
+            if origin == Origin::Import { self.mail_connectors(workspace) } else { Vec::new() };
+        for entry in &mut request.entries {
+            let mut wanted = Vec::new();
+            for (position, message) in entry.batch.messages.messages.iter().enumerate() {
+                for twin in twins(origin, workspace, &connectors, &message.interaction) {
+                    let keys = [None, twin.strand].map(|strand| Key::Seen {
+                        slot: Slot::of(&message.anchor),
+                        workspace: workspace.id,
+                        anchor: message.anchor,
+                        message: twin.message,
+                        strand,
+                    });
+                    wanted.push((position, twin.strand, keys));
+                }
+            }
+            if wanted.is_empty() {
+                continue;
+            }
+            let store = self.local.store().clone();
+            let stored = self.local.read_disk(move || {
+                let (view, mut stored) = (store.view(), Vec::new());
+                for (position, strand, keys) in wanted {
+                    let is_twin = |row: SeenRow| strand.is_none_or(|one| one == row.strand);
+                    for key in keys {
+                        if view.get::<SeenRow>(&key)?.is_some_and(is_twin) {
+                            stored.push(position);
+                            break;
+                        }
+                    }
+                }
+                stored.dedup();
+                Ok(stored)
+            });
+            for position in Box::pin(stored).await?.into_iter().rev() {
+                entry.batch.messages.messages.remove(position);
+                let verdict = &mut request.verdicts[entry.indexes.remove(position)];
+                verdict.verdict = VerdictKind::Duplicate;
+            }
+        }
+        request.entries.retain(|entry| !entry.indexes.is_empty());
+        Ok(())
+    }
+
+    /// The names of the connectors that can read mails.
+    fn mail_connectors(&self, workspace: &Workspace) -> Vec<String> {
+        let configured = &self.local.config().workspaces;
+        let own = configured.iter().filter(|one| one.name == workspace.name);
+        own.flat_map(|one| &one.connectors)
+            .filter(|one| one.preset.as_deref().is_none_or(|preset| preset == MAIL_PRESET))
+            .map(|one| one.name.clone())
+            .collect()
+    }
+}
+
+fn twins(
+    origin: Origin,
+    workspace: &Workspace,
+    connectors: &[String],
+    interaction: &Interaction,
+) -> Vec<Twin> {
+    let id = interaction.message_id.as_str();
+    // Only an import gives a mail an anonymous id, so the strands of its two forms differ.
+    let of_mail = |id: String| Twin { message: MessageHash::of(&id), strand: None };
+    let may_be_mail = interaction.is_from_mail() && interaction.trust == Trust::Server;
+    if origin == Origin::Connector {
+        let hash = id.split_once(':').and_then(|(_, own)| own.strip_prefix(MAIL_PREFIX));
+        let imported = hash.filter(|_| may_be_mail).map(|one| format!("{}{one}", MessageId::LINE));
+        return Vec::from_iter(imported.map(of_mail));
+    }
+    let of_row = |strand| Twin { message: MessageHash::of(id), strand: Some(strand) };
+    let mut twins = Vec::from_iter(earlier_strands(workspace, interaction).into_iter().map(of_row));
+    if let Some(hash) = id.strip_prefix(MessageId::LINE).filter(|_| may_be_mail) {
+        twins.extend(connectors.iter().map(|name| of_mail(format!("{name}:{MAIL_PREFIX}{hash}"))));
+    }
+    twins
+}
+
+/// The other strands that an earlier import can have given an interaction.
+fn earlier_strands(workspace: &Workspace, interaction: &Interaction) -> Vec<StrandId> {
+    let (all, namespaces) = (&interaction.identifiers, &workspace.namespaces);
+    let is_vendor_id = |one: &Identifier| namespaces.is_vendor_id(one.namespace.as_str());
+    let others = || all.iter().filter(|one| !is_vendor_id(one));
+    let strand = |identifiers: Vec<Identifier>| {
+        let ids = Identifiers::new(namespaces, identifiers).ok()?.ids(&workspace.secret);
+        Some(strand_id(&ids, interaction.trust, interaction.is_from_mail()))
+    };
+    let mut strands = Vec::new();
+    if all.iter().any(is_vendor_id) {
+        strands.extend(strand(others().cloned().collect()));
+    }
+    if all.iter().any(|one| without_name(one).is_some()) {
+        let plain = others().map(|one| without_name(one).unwrap_or_else(|| one.clone()));
+        strands.extend(strand(plain.collect()));
+    }
+    strands
+}
