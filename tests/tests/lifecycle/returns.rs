@@ -81,7 +81,7 @@ async fn a_later_list_neither_brings_a_person_back_nor_lifts_their_refusal() {
         let rows = format!(
             "Email,Newsletter,Points\n{ADDRESS},{answer},{week}\nfinn@shop.example,yes,{week}\n"
         );
-        import(server, "list.csv", rows.as_bytes(), "--auto ").1
+        import(server, "list.csv", rows.as_bytes(), "--auto ")
     };
     let (key, path) = (format!("email:{ADDRESS}"), format!("/v1/profiles/email:{ADDRESS}"));
     let consents = async |server: &Server| {
@@ -96,9 +96,8 @@ async fn a_later_list_neither_brings_a_person_back_nor_lifts_their_refusal() {
     server.kill_nine();
     server.restart().await;
 
-    assert!(list(&server, 1, "yes").is_empty(), "the same file has duplicates");
-    let rejects = list(&server, 2, "yes");
-    assert!(matches!(&rejects[..], [one] if one["reason"] == "erased"), "{rejects:?}");
+    assert_eq!(list(&server, 1, "yes"), (0, Vec::new()), "the same file has duplicates");
+    assert_eq!(list(&server, 2, "yes"), (0, Vec::new()), "her row is no error, and is not copied");
     assert!(!is_known(&server, &key).await);
 
     // She returns with a message that repeats a state of unknown age.
@@ -108,7 +107,7 @@ async fn a_later_list_neither_brings_a_person_back_nor_lifts_their_refusal() {
     let verdict =
         call(&server, "POST /v1/batch", json!({"batch": [back]})).await["verdicts"].take();
     assert!(verdict[0]["detail"].as_str().unwrap().contains("had refused"), "{verdict}");
-    assert!(list(&server, 3, "yes").is_empty());
+    assert_eq!(list(&server, 3, "yes"), (0, Vec::new()));
     let undated = json!({"type": "track", "event": "Consent Updated", "userId": "ada",
         "properties": {"purpose": purpose, "granted": true},
         "context": {"undated": true, "traits": {"email": ADDRESS}}});
@@ -155,9 +154,7 @@ async fn neither_a_fact_nor_an_earlier_export_brings_a_person_back() {
     erase(&other, "a", "user_id:ada", "forget").await;
     for server in [&server, &other] {
         let (code, rejects) = import(server, "export.ndjson", &export, "");
-        assert!(code != 1 && rejects.iter().all(|one| one["reason"] == "erased"), "{rejects:?}");
-        let is_fact = |one: &&Value| one["content"].as_str().unwrap().contains("never_link");
-        assert_eq!(rejects.iter().filter(is_fact).count(), 1);
+        assert_eq!((code, rejects), (0, Vec::new()));
         let facts = server.get("/v1/facts").await.1.to_string();
         assert!(facts.contains("user_id:max") && !facts.contains("user_id:ada"), "{facts}");
         assert!(!is_known(server, "user_id:ada").await);

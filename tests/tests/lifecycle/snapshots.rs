@@ -138,8 +138,9 @@ async fn an_erased_person_stays_out_also_with_a_later_time_and_after_a_restore()
     until_erased(&restored).await;
     for node in [&server, &restored] {
         let flags = format!("--constant timestamp={}", jiff::Timestamp::now());
-        let text = bad_night(node, &with_ada("silver", ""), &flags, "0 accepted");
-        assert!(text.contains("1 new, 0 changed, 2 unchanged, 0 missing"), "{text}");
+        let run = night(node, &with_ada("silver", ""), &flags);
+        assert_eq!([&run["accepted"], &run["rejected"], &run["erased"]], [0, 0, 1], "{run}");
+        assert_eq!(run["snapshot"], json!({"new": 1, "changed": 0, "unchanged": 2, "missing": 0}));
         assert!(!is_known(node, "user_id:ada").await);
     }
 }
@@ -212,9 +213,8 @@ async fn an_erased_person_at_a_shared_address_stays_out() {
     let key =
         rows.find(|one| one["traits"]["name"] == "Cat Ray").unwrap()["keys"][1].as_str().unwrap();
     erase(&server, "e", key, "forget").await;
-    let mut command = at(&server, "import list.csv --snapshot z");
-    command.current_dir(server.dir());
-    fails(command, "0 accepted");
+    let run = import_text(&server, "list.csv", list, "--snapshot z");
+    assert_eq!([&run["accepted"], &run["erased"]], [0, 1], "{run}");
     assert!(!String::from_utf8(server.export().await).unwrap().contains("Cat"));
 }
 

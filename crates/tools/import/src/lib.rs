@@ -22,8 +22,8 @@
 //! - A message with an email, a phone or an external id, but no user or anonymous id, gets an
 //!   anonymous id derived from these.
 //! - Several batches are in flight, since their order does not matter.
-//! - Every line is accepted, duplicate, retried or rejected. A batch with an unknown outcome is
-//!   sent again.
+//! - Every line is accepted, duplicate, retried, rejected or erased. A batch with an unknown
+//!   outcome is sent again.
 //! - Memory is bounded by the batches in flight, by the facts of an export, and by the rows of a
 //!   snapshot. What else must be known of earlier lines is in temporary files.
 //! - An export is restored as it was.

@@ -31,6 +31,9 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
         let lines = counted(summary.retried, "line");
         text.push_str(&format!("{lines} retried: already stored when a request was repeated\n"));
     }
+    if summary.erased > 0 {
+        text.push_str(&format!("{} of erased people left out\n", counted(summary.erased, "line")));
+    }
     if summary.further > 0 {
         let further = counted(summary.further, "further message");
         text.push_str(&format!(

@@ -104,7 +104,11 @@ pub async fn load(
     }
     reading.finish().await?;
     summary.seconds = begun.elapsed().as_secs_f64();
-    let reject = |line| {
+    let reject = |line: Reject| {
+        if line.reason == RejectReason::Erased {
+            summary.erased += 1;
+            return Ok(());
+        }
         summary.rejected += 1;
         rejects.write(&line)
     };
@@ -154,6 +158,14 @@ pub(crate) fn count(
     }
     let added_before = summary.added();
     for (entry, verdict) in entries.iter().zip(&report.verdicts) {
+        // The row of an erased person is no mistake, and a copy of it would undo the erasure.
+        if verdict.reason == Some(RejectReason::Erased) {
+            if !entry.is_further {
+                summary.erased += 1;
+                rejects.release(entry.line);
+            }
+            continue;
+        }
         let verdict = &*with_remarks(verdict, entry);
         // A further message has the identifiers of its line, which reports them.
         if entry.is_further

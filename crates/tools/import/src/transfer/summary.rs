@@ -28,6 +28,8 @@ pub struct Summary {
     pub retried: u64,
     /// Lines that the import or the node has rejected.
     pub rejected: u64,
+    /// Lines about erased people. They are neither stored nor written to the rejects.
+    pub erased: u64,
     /// Accepted messages beyond the one of each line: dated consents, and steps of orders.
     pub further: u64,
     /// Added messages without the mark of the run. An undo leaves them.
@@ -70,7 +72,7 @@ pub struct Summary {
 impl Summary {
     /// The number of lines with a verdict.
     pub fn lines(&self) -> u64 {
-        self.accepted + self.duplicate + self.retried + self.rejected
+        self.accepted + self.duplicate + self.retried + self.rejected + self.erased
     }
 
     /// The number of messages that the run has added, at most.

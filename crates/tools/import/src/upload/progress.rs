@@ -35,6 +35,8 @@ pub struct Progress {
     pub retried: u32,
     /// The rejected rows.
     pub rejected: u32,
+    /// The rows of erased people.
+    pub erased: u32,
     /// The added messages that an undo leaves.
     pub unmarked: u32,
     /// The rejected rows by their cause.
@@ -81,7 +83,7 @@ impl Progress {
     /// The rows that are done.
     pub fn done(&self) -> u64 {
         let all = [self.accepted, self.duplicate, self.retried, self.rejected, self.unchanged];
-        all.map(u64::from).iter().sum()
+        all.map(u64::from).iter().sum::<u64>() + u64::from(self.erased)
     }
 
     /// The notes of the node in plain words, each with its count and its first line.
@@ -97,6 +99,7 @@ impl Progress {
             (&mut self.duplicate, batch.duplicate),
             (&mut self.retried, batch.retried),
             (&mut self.rejected, batch.rejected),
+            (&mut self.erased, batch.erased),
             (&mut self.unmarked, batch.unmarked),
         ] {
             *sum = sum.saturating_add(more as u32);

@@ -230,7 +230,6 @@ pub(super) fn of_reject(reject: &Reject) -> String {
     match reject.reason {
         RejectReason::MissingIdentifier
         | RejectReason::MissingEvent
-        | RejectReason::Erased
         | RejectReason::Expired => of_reason(reject.reason).to_owned(),
         _ => plain(&reject.detail),
     }
@@ -243,7 +242,6 @@ pub(super) fn of_reason(reason: RejectReason) -> &'static str {
         RejectReason::TooManyIdentifiers => "the row has too many addresses and ids",
         RejectReason::MissingEvent => "the event has no name",
         RejectReason::TooLarge | RejectReason::ValueOverBound => "the row or a cell is too long",
-        RejectReason::Erased => "the customer was erased",
         RejectReason::Expired => "the row is older than the workspace keeps data",
         _ => "a cell cannot be read",
     }

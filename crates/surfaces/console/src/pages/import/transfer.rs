@@ -121,6 +121,9 @@ fn outcome(progress: &Progress) -> Markup {
     if progress.retried > 0 {
         counts.insert(1, ("Stored before an interruption", progress.retried.into()));
     }
+    if progress.erased > 0 {
+        counts.push(("Of erased people", progress.erased.into()));
+    }
     if let Some(removed) = &progress.removed {
         counts.push(("Traits cleared", removed.traits_cleared));
     }
