@@ -11,11 +11,11 @@ use encoding_rs::UTF_8;
 use crate::error::Error;
 use crate::mail::{Mailbox, mbox};
 use crate::messages::Lines;
-use crate::proposal::{Proposal, SAMPLE_BYTES, Sample};
+use crate::proposal::{Proposal, Question, SAMPLE_BYTES, Sample};
 use crate::replay::Replay;
 use crate::settings::{Format, Settings, format_of, has_ending};
 use crate::tables::{Shape, Table, Unpack, is_packed, refuse_parquet};
-use crate::text::{Encoding, Source, guess_encoding, to_utf8};
+use crate::text::{Encoding, Source, guess_encoding, has_utf8, to_utf8};
 use crate::warnings::Warnings;
 
 /// A file whose messages can be read.
@@ -42,6 +42,8 @@ struct TableCopy {
     name: String,
     format: Option<Format>,
     encoding: Option<Encoding>,
+    /// The guess for a text that has letters of UTF-8, too. The text is not decoded yet.
+    doubted_encoding: Option<Encoding>,
     shape: Shape,
     /// The warnings that hold for every mapping.
     warnings: Vec<String>,
@@ -71,10 +73,8 @@ impl File {
             (source, shape.is_sheet) = (text, name.is_none());
             path = name.map_or(path, Into::into);
         }
-        let is_named = encoding.is_some()
-            || shape.is_sheet
-            || encoding_rs::Encoding::for_bom(source.fill_buf()?).is_some();
-        let mut source = to_utf8(source, encoding.filter(|_| !shape.is_sheet))?;
+        let given = if shape.is_sheet { Some(UTF_8) } else { encoding };
+        let (mut source, named) = to_utf8(source, given)?;
         let start = source.fill_buf()?.trim_ascii_start();
         refuse_zero_bytes(start)?;
         let is_table = is_packed || format.unwrap_or(format_of(&path)) == Format::Csv;
@@ -113,20 +113,25 @@ impl File {
             return Ok(Self { lines, proposal, copy, settings, format, encoding, shape, warnings });
         }
         let mut text = Replay::new(source).map_err(Error::Sample)?;
-        if !is_named
-            && let guessed = guess_encoding(&first_beyond_ascii(text.source())?)
+        let mut doubted_encoding = None;
+        if named.is_none()
+            && let Some(part) = find_part(text.source(), |part| !part.is_ascii())?
+            && let guessed = guess_encoding(&part)
             && guessed != UTF_8
         {
-            warnings.add(&format!("the file is not UTF-8, and is read as {}", guessed.name()));
-            encoding = Some(guessed);
-            text = Replay::new(to_utf8(text.source(), encoding)?)?;
+            if find_part(text.source(), has_utf8)?.is_some() {
+                doubted_encoding = Some(guessed);
+            } else {
+                warnings.add(&format!("the file is not UTF-8, and is read as {}", guessed.name()));
+                encoding = Some(guessed);
+                text = Replay::new(to_utf8(text.source(), encoding)?.0)?;
+            }
         }
         text.begun = settings.is_upload.then(Instant::now);
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        Self::propose(
-            settings,
-            TableCopy { text, name, format, encoding, shape, warnings: warnings.all() },
-        )
+        let warnings = warnings.all();
+        let copy = TableCopy { text, name, format, encoding, doubted_encoding, shape, warnings };
+        Self::propose(settings, copy)
     }
 
     /// Reads the mails in the folder that the settings name.
@@ -162,7 +167,13 @@ impl File {
     /// The same file with settings that have the answer to a question.
     pub fn reopen(mut self, settings: &Settings) -> Result<Self, Error> {
         match self.copy {
-            Some(copy) => Self::propose(settings, copy),
+            Some(mut copy) => {
+                if copy.doubted_encoding.take_if(|_| settings.encoding.is_some()).is_some() {
+                    copy.encoding = settings.encoding;
+                    copy.text = Replay::new(to_utf8(copy.text.source(), copy.encoding)?.0)?;
+                }
+                Self::propose(settings, copy)
+            }
             None => {
                 self.lines.set_company(settings)?;
                 Ok(self)
@@ -175,7 +186,12 @@ impl File {
         let warnings = Warnings::default();
         copy.warnings.iter().for_each(|text| warnings.add(text));
         let sample = Sample::new(&copy.text, &mut shape, &settings.mapping(), &warnings)?;
-        let proposal = Proposal::new(sample, &copy.name, settings, &warnings);
+        let mut proposal = Proposal::new(sample, &copy.name, settings, &warnings);
+        if let Some(guessed) = copy.doubted_encoding {
+            // The names of the columns, and so the other questions, depend on its answer.
+            proposal.questions = vec![encoding_question(guessed)];
+            proposal.ids.clear();
+        }
         let mapping = proposal.mapping();
         let table = Table::open(copy.text.source(), shape, &mapping, warnings.clone())?;
         let lines = Lines::table(table, &mapping)?;
@@ -224,14 +240,25 @@ fn may_be_table(path: &Path, start: &[u8]) -> bool {
     !name.contains("json") && !matches!(start, [] | [b'{' | b'[', ..])
 }
 
-/// The first part of a text that is not ASCII; empty if there is none.
-fn first_beyond_ascii(mut source: Source) -> io::Result<Vec<u8>> {
+/// The first part of a text that meets a condition.
+fn find_part(mut source: Source, is_wanted: fn(&[u8]) -> bool) -> io::Result<Option<Vec<u8>>> {
     loop {
         let mut part = Vec::new();
-        if source.by_ref().take(SAMPLE_BYTES).read_to_end(&mut part)? == 0 || !part.is_ascii() {
-            return Ok(part);
+        if source.by_ref().take(SAMPLE_BYTES).read_to_end(&mut part)? == 0 {
+            return Ok(None);
+        }
+        if is_wanted(&part) {
+            return Ok(Some(part));
         }
     }
+}
+
+fn encoding_question(guessed: Encoding) -> Question {
+    let flag = |encoding: Encoding| [("--encoding", encoding.name().to_lowercase())];
+    Question::new("the file has letters of UTF-8, but also bytes that are none")
+        .or("it is UTF-8, and its damaged rows are rejected", flag(UTF_8))
+        .or(format!("it is `{}`", guessed.name()), flag(guessed))
+        .or_text("--encoding", "", "LABEL")
 }
 
 /// Zero bytes are valid UTF-8, so without this error they would become a part of names and values.

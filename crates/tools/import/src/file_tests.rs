@@ -329,7 +329,9 @@ fn a_table_in_any_encoding_gives_its_names() {
         let named = Settings { encoding: Some(encoding), ..plain() };
         assert_eq!(first_names(read(&bytes, named.clone())), names, "{label} by its name");
         assert_eq!(first_names(auto(&bytes)), names, "{label} by a guess");
-        let words = open(&bytes, proposing()).unwrap().words().join(" ");
+        let file = open(&bytes, proposing()).unwrap();
+        assert!(file.questions().is_empty(), "{label}");
+        let words = file.words().join(" ");
         assert_eq!(words.contains(&format!("--encoding {label}")), label != "utf-8", "{words}");
         let marked = format!("\u{feff}{text}");
         assert_eq!(
@@ -341,6 +343,22 @@ fn a_table_in_any_encoding_gives_its_names() {
         assert_eq!(first_names(read(big_endian, named)), names, "a mark precedes {label}");
     }
     assert!(crate::encoding_of("klingon").unwrap_err().starts_with("unknown encoding"));
+}
+
+#[test]
+fn damaged_utf8_is_a_question_and_no_code_page() {
+    let damaged = b"userId,traits.city\na,Z\xfcrich\nb,K\xc3\xb6ln\n";
+    for (label, expected) in [("utf-8", ["Köln"].as_slice()), ("latin1", &["Zürich", "KÃ¶ln"])] {
+        let file = open(damaged, proposing()).unwrap();
+        assert_eq!(file.questions()[0].choices[0].flags, [("--encoding", "utf-8".to_owned())]);
+        let mut settings = proposing();
+        settings.answer(&("--encoding", label.to_owned())).unwrap();
+        let file = file.reopen(&settings).unwrap();
+        assert!(file.questions().is_empty(), "{label}");
+        let sent = crate::guess_tests::messages(file);
+        let cities = sent.iter().map(|one| one["traits"]["city"].as_str().unwrap());
+        assert_eq!(Vec::from_iter(cities), expected);
+    }
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::text::{Source, to_utf8};
 
 /// Reads a file to its end. Returns whether it has a message.
 fn has_message(file: &[u8], open: impl FnOnce(Source) -> Result<Lines, Error>) -> bool {
-    let source = to_utf8(Box::new(Cursor::new(file.to_vec())), None);
+    let source = to_utf8(Box::new(Cursor::new(file.to_vec())), None).map(|(text, _)| text);
     let Ok(lines) = source.map_err(Error::from).and_then(open) else { return false };
     let entries = lines.map(|item| item.expect("memory is readable"));
     // The whole file is read, so this does not stop at the first.

@@ -7,7 +7,7 @@ use acquaint_mail::Company;
 
 use crate::mapping::{Assignment, Formats, Kind, Mapping};
 use crate::snapshot::{Missing, SnapshotName};
-use crate::text::Encoding;
+use crate::text::{Encoding, encoding_of};
 use crate::values::numbers::Decimal;
 use crate::values::{DateOrder, time_zone};
 
@@ -81,6 +81,7 @@ impl Settings {
             ("--new-purpose", _) => self.new_purposes.push(value.clone()),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
             ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),
+            ("--encoding", _) => self.encoding = Some(encoding_of(value)?),
             ("--decimal", _) => formats.decimal = Some(Decimal::parse(value)?),
             ("--timezone", _) => formats.dates.zone = Some(time_zone(value)?),
             ("--date-order", "dmy") => formats.dates.order = Some(DateOrder::DayFirst),

@@ -51,7 +51,7 @@ impl Mailbox {
         let is_mail = is_named || is_in_maildir(path) || mbox::is_mail(source.fill_buf()?);
         if is_mail {
             let is_put_aside = is_put_aside(path.strip_prefix(folder).unwrap_or(path));
-            self.add_mails(&path.to_string_lossy(), to_utf8(source, None)?, is_put_aside)?;
+            self.add_mails(&path.to_string_lossy(), to_utf8(source, None)?.0, is_put_aside)?;
         }
         Ok(is_mail)
     }

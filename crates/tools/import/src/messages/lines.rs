@@ -314,7 +314,7 @@ mod tests {
             "\u{feff}[\n  {\n    \"messageId\": \"a\"\n  },\n  {\"messageId\": \"b\"}\n]\n",
             "{\r\n  \"messageId\": \"a\"\r\n}\r\n{\r\n  \"messageId\": \"b\"\r\n}",
         ] {
-            let source = to_utf8(Box::new(Cursor::new(text.to_owned())), None).unwrap();
+            let (source, _) = to_utf8(Box::new(Cursor::new(text.to_owned())), None).unwrap();
             let lines = Lines::json(source).unwrap();
             let found: Vec<String> = lines.map(|item| item.unwrap().unwrap().json).collect();
             assert_eq!(found, expected, "{text}");

@@ -9,7 +9,7 @@ mod text_lines;
 
 pub(crate) use csv_rows::{Row, Rows, not_utf8};
 pub use encoding::{Encoding, encoding_of};
-pub(crate) use encoding::{guess_encoding, to_utf8};
+pub(crate) use encoding::{guess_encoding, has_utf8, to_utf8};
 pub use gzip::decompressed;
 pub(crate) use json_values::{JsonValue, JsonValues, is_document};
 pub(crate) use text_lines::{LINE_BYTES_MAX, TextLines};

@@ -300,7 +300,7 @@ mod tests {
     #[test]
     fn rejected_rows_can_be_corrected_and_read_again() {
         let read = |text: String| {
-            let source =
+            let (source, _) =
                 to_utf8(Box::new(Cursor::new(text)), Some(encoding_rs::WINDOWS_1252)).unwrap();
             let mapping = Mapping::default();
             Lines::csv(source, b';', mapping).unwrap()

@@ -157,6 +157,8 @@ fn choices(index: usize, question: &Question) -> Markup {
                 @let hint = match blank {
                     "ZONE" => "A zone such as Europe/Berlin",
                     "LOW-HIGH" => "A scale such as 1-6",
+                    "LABEL" => "An encoding such as windows-1250",
+                    "CODE" => "A currency such as EUR",
                     "SYSTEM" => "A system such as crm",
                     _ => "A name",
                 };
