@@ -348,7 +348,8 @@ fn a_table_in_any_encoding_gives_its_names() {
 #[test]
 fn damaged_utf8_is_a_question_and_no_code_page() {
     let damaged = b"userId,traits.city\na,Z\xfcrich\nb,K\xc3\xb6ln\n";
-    for (label, expected) in [("utf-8", ["Köln"].as_slice()), ("latin1", &["Zürich", "KÃ¶ln"])] {
+    for (label, expected) in [("utf-8", ["Köln"].as_slice()), ("latin1", &["Zürich", "KÃ¶ln"])]
+    {
         let file = open(damaged, proposing()).unwrap();
         assert_eq!(file.questions()[0].choices[0].flags, [("--encoding", "utf-8".to_owned())]);
         let mut settings = proposing();

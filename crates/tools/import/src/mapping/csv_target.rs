@@ -346,7 +346,11 @@ impl Target {
             Destination::Path(_) if self.is_outcome() => text.parse::<Outcome>()?.put(message),
             Destination::Path(path) => {
                 let kind = if self.is_time() { Kind::Time } else { self.kind };
-                let value = match kind.value(text, formats) {
+                let value = match kind {
+                    Kind::Date => self.date(text, formats).map(Value::from),
+                    _ => kind.value(text, formats),
+                };
+                let value = match value {
                     Err(error) if formats.keeps_odd_cells == Some(true) && self.is_free() => {
                         draft.remarks.push(format!("kept as text: {error}"));
                         text.into()
@@ -355,6 +359,14 @@ impl Target {
                 };
                 put_member(message, path, value, text)
             }
+        }
+    }
+
+    /// The day in a cell.
+    pub(crate) fn date(&self, text: &str, formats: &Formats) -> Result<String, String> {
+        match self.is_at(&["traits", "birthday"]) {
+            true => formats.dates.birthday(text),
+            false => formats.dates.date(text),
         }
     }
 

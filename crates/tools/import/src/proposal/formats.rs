@@ -166,7 +166,7 @@ impl<'a> Planner<'a> {
                     self.questions.push(question);
                 }
             } else if let Some(value) = column.values().next()
-                && let Ok(date) = self.formats.dates.date(value)
+                && let Ok(date) = target.date(value, &self.formats)
                 && !value.contains(&date[..4])
                 && number(value).is_none_or(|days| days < EPOCH_SECONDS_MIN)
             {
@@ -187,6 +187,14 @@ impl<'a> Planner<'a> {
         columns
             .retain(|(_, column, _)| given.zone.is_none() && column.several(|one| is_local(&one)));
         let Some((_, first, _)) = columns.first() else { return false };
+        let is_abbreviated = |value: &&str| given.is_abbreviated(value);
+        if let Some(value) =
+            columns.iter().find_map(|(_, one, _)| one.values().find(is_abbreviated))
+        {
+            let reason = format!("the zone of `{}` has several meanings", excerpt(value));
+            self.questions.push(Question::new(reason).or_text("--timezone", "", "ZONE"));
+            return false;
+        }
         let names_utc = |column: &Column| {
             ["utc", "gmt"].iter().any(|zone| comparable(&column.name).ends_with(zone))
         };

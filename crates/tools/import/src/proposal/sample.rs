@@ -236,6 +236,9 @@ fn is_number(value: &str) -> bool {
 
 /// Whether a value is a date in either order.
 pub(super) fn is_date(value: &str) -> bool {
-    let read = |order| Dates { order: Some(order), zone: Some(TimeZone::UTC) }.time(value).is_ok();
+    let read = |order| {
+        let dates = Dates { order: Some(order), zone: Some(TimeZone::UTC) };
+        dates.time(value).is_ok() || dates.is_abbreviated(value)
+    };
     read(DateOrder::DayFirst) || read(DateOrder::MonthFirst)
 }

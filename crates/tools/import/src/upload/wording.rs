@@ -228,9 +228,9 @@ fn spaced(name: &str) -> String {
 
 pub(super) fn of_reject(reject: &Reject) -> String {
     match reject.reason {
-        RejectReason::MissingIdentifier
-        | RejectReason::MissingEvent
-        | RejectReason::Expired => of_reason(reject.reason).to_owned(),
+        RejectReason::MissingIdentifier | RejectReason::MissingEvent | RejectReason::Expired => {
+            of_reason(reject.reason).to_owned()
+        }
         _ => plain(&reject.detail),
     }
 }

@@ -22,7 +22,7 @@ const MONTHS: [&str; 12] = [
     "november novembre noviembre",
     "december dezember decembre diciembre",
 ];
-/// Names of zones with their hours. CST, IST and BST name several zones.
+/// Names of zones with their hours. Others, such as CST, IST and BST, depend on `--timezone`.
 const ZONES: [(&str, i8); 13] = [
     ("z", 0),
     ("utc", 0),
@@ -51,8 +51,25 @@ static SPELLING: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(pattern).expect("the pattern is valid")
 });
 
-/// The date and time in a plain spelling, and the offset if the text has one.
-pub(crate) fn plain(text: &str) -> Option<(String, Option<Offset>)> {
+/// The zone that a text names.
+pub(crate) enum Zone {
+    Fixed(Offset),
+    /// An abbreviation in lower case, which can have several meanings.
+    Abbreviated(String),
+}
+
+impl Zone {
+    fn of_name(name: &str) -> Option<Self> {
+        if let Some((_, hours)) = ZONES.iter().find(|one| one.0 == name) {
+            return Some(Self::Fixed(Offset::constant(*hours)));
+        }
+        let is_zone = (3..=4).contains(&name.len()) && name.ends_with('t') || name == "msk";
+        is_zone.then(|| Self::Abbreviated(name.to_owned()))
+    }
+}
+
+/// The date and time in a plain spelling, and the zone if the text has one.
+pub(crate) fn plain(text: &str) -> Option<(String, Option<Zone>)> {
     let text = any_ascii::any_ascii(text).to_lowercase();
     if let Some(found) = counted(&text) {
         return Some(found);
@@ -66,20 +83,21 @@ pub(crate) fn plain(text: &str) -> Option<(String, Option<Offset>)> {
         None => {}
     }
     plain.extend(part("half").map(|half| format!(" {half}m")));
-    let offset = match (part("sign"), part("zone")) {
+    let zone = match (part("sign"), part("zone")) {
         (None, None) => None,
-        (None, Some(zone)) => Some(Offset::constant(ZONES.iter().find(|one| one.0 == zone)?.1)),
+        (None, Some(zone)) => Some(Zone::of_name(zone)?),
         (Some(sign), _) => {
             let number = |name| part(name).map_or(Some(0), |digits| digits.parse::<i32>().ok());
             let seconds = number("hours")? * 3_600 + number("minutes")? * 60;
-            Some(Offset::from_seconds(if sign == "-" { -seconds } else { seconds }).ok()?)
+            let seconds = if sign == "-" { -seconds } else { seconds };
+            Some(Zone::Fixed(Offset::from_seconds(seconds).ok()?))
         }
     };
-    Some((plain, offset))
+    Some((plain, zone))
 }
 
 /// A number: the days of a spreadsheet, `20250131`, or seconds or milliseconds since 1970.
-fn counted(text: &str) -> Option<(String, Option<Offset>)> {
+fn counted(text: &str) -> Option<(String, Option<Zone>)> {
     let number: f64 = text.replace(',', ".").parse().ok()?;
     let milliseconds = match text.bytes().take_while(u8::is_ascii_digit).count() {
         5 if SERIAL_DAYS.contains(&number) => {
@@ -96,7 +114,7 @@ fn counted(text: &str) -> Option<(String, Option<Offset>)> {
         _ => return None,
     };
     let moment = Timestamp::from_millisecond(milliseconds.round() as i64).ok()?;
-    Some((Offset::UTC.to_datetime(moment).to_string(), Some(Offset::UTC)))
+    Some((Offset::UTC.to_datetime(moment).to_string(), Some(Zone::Fixed(Offset::UTC))))
 }
 
 fn plain_date(text: &str) -> Option<String> {

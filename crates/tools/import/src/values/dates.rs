@@ -5,18 +5,23 @@
 //!   end and no dots is read with `--date-order` only, which applies to the whole file.
 //!   So is a year of two digits.
 //! - A time without an offset is read in the zone of `--timezone`. Without it, it is an error.
+//!   That zone also gives an abbreviation such as `CST` its meaning.
 //! - A time in the hour that a clock change repeats is the first of the two. A time that a change
 //!   leaves out is an error.
 
+use jiff::SignedDuration;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
 
-use super::date_spellings::{full_year, plain};
+use super::date_spellings::{Zone, full_year, plain};
 
 /// The value of `--timezone` for times that are read in UTC, but can be of any zone.
 const UNKNOWN_ZONE: &str = "unknown";
 /// The offset of the zone in which a day ends last.
 const LAST_OFFSET: Offset = Offset::constant(-12);
+/// The days from a time to those whose abbreviations are compared, the nearest first. Some programs
+/// write the name of the winter's time all year.
+const PROBED_DAYS: [i64; 5] = [-1, 1, -91, 91, 182];
 
 /// The order of the numbers in dates with the year at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,9 +101,48 @@ impl Dates {
 
     fn local_and_offset(&self, text: &str) -> Result<(DateTime, Option<Offset>), String> {
         self.local(text, text).map(|local| (local, None)).or_else(|error| {
-            let (plain, offset) = plain(text).ok_or(error)?;
-            Ok((self.local(&plain, text)?, offset))
+            let (plain, zone) = plain(text).ok_or(error)?;
+            let local = self.local(&plain, text)?;
+            let offset = match zone {
+                None => None,
+                Some(Zone::Fixed(offset)) => Some(offset),
+                Some(Zone::Abbreviated(name)) => {
+                    Some(self.offset_of(&name, local).ok_or_else(|| unknown_zone(text))?)
+                }
+            };
+            Ok((local, offset))
         })
+    }
+
+    /// The offset that has this abbreviation in the zone, around a time.
+    fn offset_of(&self, abbreviation: &str, local: DateTime) -> Option<Offset> {
+        let zone = self.zone.as_ref()?;
+        let about = Offset::UTC.to_timestamp(local).ok()?;
+        PROBED_DAYS.into_iter().find_map(|days| {
+            let probe = about.checked_add(SignedDuration::from_hours(24 * days)).ok()?;
+            let info = zone.to_offset_info(probe);
+            info.abbreviation().eq_ignore_ascii_case(abbreviation).then_some(info.offset())
+        })
+    }
+
+    /// Whether a text is a time with an abbreviation that only a zone explains.
+    pub(crate) fn is_abbreviated(&self, text: &str) -> bool {
+        // Most cells are ruled out before the costly spellings are tried.
+        let ending = |one: char| matches!(one, 'T' | 't' | 'K' | 'k' | ')');
+        text.ends_with(ending)
+            && plain(text).is_some_and(|(plain, zone)| {
+                matches!(zone, Some(Zone::Abbreviated(_))) && self.local(&plain, text).is_ok()
+            })
+    }
+
+    /// The date of a birth. A year of two digits does not put it in the future.
+    pub(crate) fn birthday(&self, text: &str) -> Result<String, String> {
+        let date = self.date(text)?;
+        let today = Offset::UTC.to_datetime(jiff::Timestamp::now()).date().to_string();
+        match date.strip_prefix("20") {
+            Some(rest) if date > today && !text.contains(&date[..4]) => Ok(format!("19{rest}")),
+            _ => Ok(date),
+        }
     }
 
     /// A date as `2025-10-31`. The time after it is left out.
@@ -150,6 +194,10 @@ fn parts(text: &str) -> (&str, Option<&str>) {
         Some((date, time)) => (date.trim_end_matches(','), Some(time)),
         None => (text, None),
     }
+}
+
+fn unknown_zone(text: &str) -> String {
+    format!("the zone of the time `{text}` is not certain: --timezone must name one with it")
 }
 
 fn invalid(text: &str) -> String {
@@ -239,7 +287,7 @@ mod tests {
             ("10/31/25 14:05", MONTH_FIRST, Ok("2025-10-31T13:05:00Z")),
             ("2025-10-31 14:05:00 -0400", None, Ok("2025-10-31T18:05:00Z")),
             ("2025-10-31 14:05:00 UTC", None, Ok("2025-10-31T14:05:00Z")),
-            ("2025-10-31 14:05:00 CST", None, Err("invalid date")),
+            ("2025-10-31 14:05:00 CST", None, Err("is not certain")),
             ("Fri, 31 Oct 2025 14:05:00 GMT+5:30", None, Ok("2025-10-31T08:35:00Z")),
             ("October 31st, 2025 at 2:05 p.m. EDT", None, Ok("2025-10-31T18:05:00Z")),
             ("3. März 2025 14:05 Uhr", None, Ok("2025-03-03T13:05:00Z")),
@@ -269,6 +317,30 @@ mod tests {
         }
         let error = Dates::default().time("31.10.2025 14:05").unwrap_err();
         assert!(error.contains("is --timezone missing"), "{error}");
+    }
+
+    #[test]
+    fn the_zone_gives_an_abbreviation_its_meaning() {
+        for (zone, text, expected) in [
+            ("America/Chicago", "2025-01-31 14:05 CST", "2025-01-31T20:05:00Z"),
+            ("America/Chicago", "2025-07-31 14:05 CDT", "2025-07-31T19:05:00Z"),
+            ("America/Chicago", "2025-07-31 14:05 CST", "2025-07-31T20:05:00Z"),
+            ("Asia/Shanghai", "2025-01-31 14:05 CST", "2025-01-31T06:05:00Z"),
+            ("Europe/London", "2025-07-31 14:05 BST", "2025-07-31T13:05:00Z"),
+            ("Asia/Kolkata", "2025-07-31 14:05 IST", "2025-07-31T08:35:00Z"),
+        ] {
+            let dates = Dates { zone: time_zone(zone).ok(), order: None };
+            assert_eq!(dates.time(text).as_deref(), Ok(expected), "{text} in {zone}");
+        }
+    }
+
+    #[test]
+    fn a_birthday_is_in_the_past() {
+        let dates = Dates { zone: None, order: DAY_FIRST };
+        let next = Offset::UTC.to_datetime(jiff::Timestamp::now()).year() + 1;
+        let text = format!("23.05.{}", next % 100);
+        assert_eq!(dates.birthday(&text), Ok(format!("{}-05-23", next - 100)));
+        assert_eq!(dates.birthday("23.05.19").as_deref(), Ok("2019-05-23"));
     }
 
     #[test]
