@@ -9,8 +9,8 @@ use crate::tracking::json::members;
 /// A line of an export. All profiles come first, then the interactions, then the operator facts in
 /// force, then the safeguards.
 ///
-/// Lines contain neither positions nor the time of receipt. The same set of messages and facts
-/// therefore always gives the same bytes. Messages with a public key have the day of their receipt.
+/// Lines contain no positions, so the same stored messages and facts always give the same bytes.
+/// Each message has its sequence, and one with a public key has the day of its receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum ExportLine {

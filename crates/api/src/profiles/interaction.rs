@@ -27,6 +27,10 @@ pub struct InteractionBody {
     pub channel: String,
     /// The time of the interaction, RFC 3339.
     pub time: String,
+    /// The place among the interactions of this time, as a decimal number of up to 20 digits. The
+    /// greater one is later. Only exports have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<String>,
     /// The time of receipt, RFC 3339. Absent in exports.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub received: Option<String>,

@@ -17,6 +17,8 @@ pub struct Recorded {
     pub source: String,
     /// The trust class.
     pub trust: String,
+    /// The place among the messages of its time, if it has one.
+    pub sequence: Option<String>,
     /// The day of receipt, if it counts as evidence.
     pub received_on: Option<String>,
     /// Whether the source was in the list of order sources, if there was one.
@@ -105,6 +107,7 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
             identifiers: body.identifiers,
             source: body.source,
             trust: body.trust,
+            sequence: body.sequence,
             received_on: body.received_on,
             order_source: body.order_source,
             lacks_copies,

@@ -11,7 +11,7 @@ use acquaint_identity::{
     RulesRow, Source, Statement, Trust,
 };
 use acquaint_profile::{
-    Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Profile,
+    Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Profile, Sequence,
     Timestamp, Value, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_replica::{Replica, newest_matching};
@@ -174,6 +174,7 @@ fn ingest_message(
         event: Some("simulated".to_owned()),
         channel: "web".parse().ok()?,
         time,
+        sequence: Sequence::NONE,
         received: time,
         identifiers,
         traits: BTreeMap::new(),

@@ -60,7 +60,8 @@ pub use identifier::{
 };
 pub use identity_secret::IdentitySecret;
 pub use interaction::{
-    Annotation, Browser, Channel, FactEvent, Flags, Inference, Interaction, Kind, MessageId, Trust,
+    Annotation, Browser, Channel, FactEvent, Flags, Inference, Interaction, Kind, MessageId,
+    Sequence, Trust,
 };
 pub use monoid::{Monoid, Semilattice};
 pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};

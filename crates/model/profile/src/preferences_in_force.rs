@@ -44,9 +44,9 @@ fn replaces((key, entry): Statement<'_>, (other_key, other): Statement<'_>) -> b
         return false;
     }
     match (key.subject.value_text(), other_key.subject.value_text()) {
-        (None, Some(_)) => entry.time > other.time,
+        (None, Some(_)) => entry.moment() > other.moment(),
         (Some(value), None) => {
-            entry.time > other.time
+            entry.moment() > other.moment()
                 && other.value.value != Value::Null
                 && PreferenceKey::text_of(&other.value.value) == value
         }

@@ -22,8 +22,8 @@ pub struct Profile {
 /// use std::collections::BTreeMap;
 ///
 /// use acquaint_profile::{
-///     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Rollup, Timestamp, Trust,
-///     Value, fold,
+///     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Rollup, Sequence, Timestamp,
+///     Trust, Value, fold,
 /// };
 ///
 /// let namespaces = Namespaces::builtin();
@@ -38,6 +38,7 @@ pub struct Profile {
 ///         event: None,
 ///         channel: "web".parse()?,
 ///         time: Timestamp(time),
+///         sequence: Sequence::NONE,
 ///         received: Timestamp(time),
 ///         identifiers: Identifiers::new(&namespaces, vec![identifier.clone()])?,
 ///         traits: BTreeMap::from([("plan".to_owned(), Value::String(plan.to_owned()))]),

@@ -81,7 +81,7 @@ struct Handler {
 /// Joins sorted reports. Without ids, a reply answers all earlier requests on its channel.
 pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
     // A reply can have the time of its question.
-    reports.sort_by_key(|report| (report.time, report.role, report.is_reply));
+    reports.sort_by_key(|report| (report.time, report.instant, report.role, report.is_reply));
     let mut unanswered: BTreeMap<Channel, Vec<usize>> = BTreeMap::new();
     let mut all: Vec<Conversation> = Vec::new();
     let mut latest: BTreeMap<(Result<String, Channel>, usize), usize> = BTreeMap::new();

@@ -8,7 +8,7 @@ use acquaint_profile::reading::{
     MatterStep, ORDER_IDS, OrderEntry, Reading, Role, Side, WORDS, id_of,
 };
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
+use acquaint_profile::{Channel, Kind, MessageId, Sequence, Thousandths, Timestamp, Value};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -32,14 +32,18 @@ pub const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username
 /// Further properties with words, in events that are known to have some.
 pub const NOTES: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
 
-/// The content of one interaction. Reports are sorted by time, and the steps of one moment in their
-/// natural order.
+/// The content of one interaction. Reports are sorted by time. Steps that state the same time have
+/// their natural order, and then that of their receipt.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Report {
     /// The time.
     pub time: Timestamp,
+    /// The part of the sequence that tells when it happened.
+    pub instant: Sequence,
     /// The role.
     pub role: Role,
+    /// The place among the messages of this time.
+    pub sequence: Sequence,
     /// The id of the message.
     pub message_id: MessageId,
     /// The sender.
@@ -135,7 +139,9 @@ impl Report {
         let inferred = shown.inferred().unwrap_or_default();
         let mut report = Self {
             time: interaction.time,
+            instant: interaction.sequence.instant(),
             role,
+            sequence: interaction.sequence,
             message_id: interaction.message_id.clone(),
             sender: Sender::of(sent),
             channel: interaction.channel.clone(),

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Profile, Rollup,
-    Timestamp, Trust, Value, fold,
+    Sequence, Timestamp, Trust, Value, fold,
 };
 use acquaint_story::{Report, Story};
 
@@ -38,6 +38,7 @@ fn script(lines: &str) -> Vec<Interaction> {
             event: Some(event.trim().to_owned()),
             channel: "server".parse().unwrap(),
             time: Timestamp(minute * 60_000),
+            sequence: Sequence::NONE,
             received: Timestamp(0),
             identifiers: Identifiers::new(&namespaces, vec![user.clone()]).unwrap(),
             traits: Default::default(),

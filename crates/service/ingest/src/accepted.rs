@@ -34,6 +34,7 @@ fn normalizer<'a>(workspace: &'a Workspace, delivery: &'a Delivery) -> Normalize
         may_restore: true,
         email_in_properties: false,
         received: Timestamp::MIN,
+        first_receipt: 0,
         delivery,
         import_run: None,
         history_ms: 0,

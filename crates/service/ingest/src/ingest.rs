@@ -26,6 +26,7 @@ use crate::metrics::Metrics;
 use crate::normalize::consents::Consents;
 use crate::normalize::fence::Standing;
 use crate::normalize::message_id::{self, Delivery};
+use crate::normalize::receipt_numbers::ReceiptNumbers;
 use crate::normalize::rudderstack::with_consents;
 use crate::normalize::time::SenderTime;
 use crate::normalize::{Normalizer, Origin};
@@ -84,6 +85,7 @@ pub struct Ingest {
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
     pub(crate) admission: Admission,
+    pub(crate) receipt_numbers: ReceiptNumbers,
     metrics: Arc<Metrics>,
 }
 
@@ -106,6 +108,7 @@ impl Ingest {
             reads: Arc::clone(reads),
             look_up_preferences,
             admission: Admission::new(local, usage, &gathers, &metrics),
+            receipt_numbers: ReceiptNumbers::default(),
             gathers,
             metrics,
         })
@@ -166,6 +169,7 @@ impl Ingest {
         let mut permit = self.admission.admit(caller, &workspace, messages.len(), options).await?;
         let source = options.source.as_deref().unwrap_or(&caller.source);
         let delivery = Delivery::of(&options.attempt);
+        let received = self.local.clock().of_receipt();
         let normalizer = Normalizer {
             workspace: &workspace,
             source: stored_source(source),
@@ -173,7 +177,8 @@ impl Ingest {
             origin,
             may_restore: caller.may(Scope::Restore),
             email_in_properties: self.has_email_in_properties(&workspace.name),
-            received: self.local.clock().of_receipt(),
+            received,
+            first_receipt: self.receipt_numbers.reserve(received, messages.len()),
             delivery: &delivery,
             import_run: options.import_run.filter(|_| !caller.is_public()),
             history_ms: self.local.config().experience.history_ms(),

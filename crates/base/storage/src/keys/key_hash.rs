@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use acquaint_profile::{Interaction, StrandId};
+use acquaint_profile::{Interaction, Sequence, StrandId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -15,8 +15,8 @@ use super::hex;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct MessageHash(pub [u8; 16]);
 
-/// The hash of message id and strand. It distinguishes the interactions of one anchor within a
-/// millisecond.
+/// The hash of message id and strand, with the sequence in place of its first half. It orders the
+/// interactions of one millisecond.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct InteractionId(pub [u8; 16]);
 
@@ -42,9 +42,19 @@ impl MessageHash {
 }
 
 impl InteractionId {
-    /// The id of the interaction that a message creates for a strand.
+    /// The id of the interaction that a message without a sequence creates for a strand.
     pub fn of(message: MessageHash, strand: &StrandId) -> Self {
         Self(first_half(hash("interaction", &[&message.0, &strand.0])))
+    }
+
+    /// The id of the same interaction with a sequence.
+    #[must_use]
+    pub fn with_sequence(mut self, sequence: Sequence) -> Self {
+        // Messages without one keep their ids, which page tokens and old logs contain.
+        if sequence != Sequence::NONE {
+            self.0[..8].copy_from_slice(&sequence.to_bytes());
+        }
+        self
     }
 }
 

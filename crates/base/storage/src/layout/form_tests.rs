@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
+use acquaint_profile::{IdentifierId, Sequence, StrandId, Timestamp, WorkspaceId};
 use data_encoding::HEXLOWER;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -22,7 +22,12 @@ fn rows_of(number: u8, strand: u8, time: i64, reused: bool) -> [(Key, Option<Vec
     let (workspace, anchor, time) = (WorkspaceId(1), IdentifierId([9; 16]), Timestamp(time));
     let (slot, strand) = (Slot::of(&anchor), StrandId([strand; 16]));
     let message = MessageHash::of(&number.to_string());
-    let row = InteractionId::of(message, &strand);
+    // One message in five has no sequence.
+    let sequence = match number % 5 {
+        4 => Sequence::NONE,
+        _ => Sequence::new(Some(0), 1_767_225_600_000_000 + u64::from(number)),
+    };
+    let row = InteractionId::of(message, &strand).with_sequence(sequence);
     [
         (
             Key::Seen { slot, workspace, anchor, message, strand: None },
@@ -95,7 +100,7 @@ fn a_message_adds_one_short_mark_to_its_head_until_they_spill() {
         records(&store, PACKS)[0].1.len()
     });
     let head_bytes = Vec::from_iter(head_bytes);
-    assert!(head_bytes[7] - head_bytes[0] <= 7 * 24 && head_bytes[8..] == [5, 5], "{head_bytes:?}");
+    assert!(head_bytes[7] - head_bytes[0] <= 7 * 32 && head_bytes[8..] == [5, 5], "{head_bytes:?}");
     assert_eq!(store.count_records().unwrap(), 1 + 2 * 10);
 }
 

@@ -1,12 +1,13 @@
 //! The marks in the head of an anchor. Each stands for two rows of a message. Frozen.
 //!
 //! ```text
-//! mark          message (16), time (6), strand (16)
+//! mark          message (16), time (6), strand (16), sequence (8)
 //! seen          message, zeros ─► strand, not reused, time, row
 //! of a strand   strand, time, row ─► nothing
 //! ```
 //!
-//! - The `row` is the hash of message and strand. It is computed when one of the two is read.
+//! - The `row` is the sequence and a half of the hash of message and strand. The hash is computed
+//!   when one of the two is read.
 //! - All marks are the value of one row, in a table of their own.
 //! - Rows of another form, such as those of a reused message id, stay as they are.
 //! - A pack has no marks once one of the two tables has spilled.
@@ -19,7 +20,7 @@ use crate::{InteractionId, MessageHash};
 
 /// The table of the marks. It comes first, and no key has this letter.
 pub(super) const MARKS: u8 = 0;
-pub(super) const MARK_BYTES: usize = 38;
+pub(super) const MARK_BYTES: usize = 46;
 /// The sizes of the two rows, as the limits of their tables count them.
 pub(super) const SEEN_BYTES: usize = 32 + 44;
 pub(super) const OF_STRAND_BYTES: usize = 40 + 2;
@@ -52,7 +53,9 @@ impl MessageMark {
 
     /// The mark of a seen row, and its rows, if the first of them is that row.
     fn of(seen: PackedRow<'_>) -> Option<(Self, MarkRows)> {
-        let parts = [seen.rest.get(..16)?, seen.value.get(20..26)?, seen.value.get(2..18)?];
+        let value = seen.value;
+        let parts =
+            [seen.rest.get(..16)?, value.get(20..26)?, value.get(2..18)?, value.get(28..36)?];
         let mark = Self(joined(&parts));
         let rows = mark.rows();
         (rows.seen() == seen).then_some((mark, rows))
@@ -68,7 +71,8 @@ impl MessageMark {
 
     pub(super) fn rows(&self) -> MarkRows {
         let (message, strand) = (self.message(), self.strand());
-        let row = InteractionId::of(MessageHash(joined(&[message])), &StrandId(joined(&[strand])));
+        let hash = InteractionId::of(MessageHash(joined(&[message])), &StrandId(joined(&[strand])));
+        let row = InteractionId(joined(&[&self.0[38..], &hash.0[8..]]));
         let time = self.time().to_le_bytes();
         MarkRows {
             seen: joined(&[message, &[0; 16], &HEADER, strand, &BEFORE_TIME, &time, &row.0]),
@@ -81,7 +85,7 @@ impl MessageMark {
     }
 
     fn strand(&self) -> &[u8] {
-        &self.0[22..]
+        &self.0[22..38]
     }
 
     /// The time as a value has it: doubled, with the sign in the lowest bit.

@@ -52,12 +52,20 @@ pub struct KeptIdentifier {
     pub has_fact: bool,
 }
 
-/// The start of the id of an interaction. It is compared only with those of the same anchor.
+/// A half of the hash in the id of an interaction. It is compared only with those of one anchor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct MessagePrefix(pub [u8; 8]);
 
+impl MessagePrefix {
+    /// The first half of an id without a sequence, which converted erasures have recorded.
+    pub fn first_half(id: InteractionId) -> Self {
+        Self(std::array::from_fn(|index| id.0[index]))
+    }
+}
+
+/// The second half, which is the same when a message is sent again and gets another sequence.
 impl From<InteractionId> for MessagePrefix {
     fn from(id: InteractionId) -> Self {
-        Self(std::array::from_fn(|index| id.0[index]))
+        Self(std::array::from_fn(|index| id.0[8 + index]))
     }
 }

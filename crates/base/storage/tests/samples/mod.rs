@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_identity as identity;
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, MessageId, Monoid, Namespaces, Region,
-    Rollup, StrandId, Timestamp, Trust, Value, WorkspaceId, WorkspaceSecret,
+    Rollup, Sequence, StrandId, Timestamp, Trust, Value, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_storage::{InteractionId, row::FeedPosition};
 
@@ -45,6 +45,7 @@ pub(crate) fn interaction(kind: Kind, event: &str, traits: &str, properties: &st
         event: (!event.is_empty()).then(|| event.to_owned()),
         channel: "web".parse().unwrap(),
         time: TIME,
+        sequence: Sequence::new(Some(400), 1_735_689_743_299_007),
         received: Timestamp(TIME.0 + 250),
         identifiers: Identifiers::new(&namespaces, given.to_vec()).unwrap(),
         traits: map(traits),

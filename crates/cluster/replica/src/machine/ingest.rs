@@ -417,7 +417,7 @@ impl InteractionLocation {
             anchor,
             strand,
             message: hash,
-            row: InteractionId::of(hash, &strand),
+            row: InteractionId::of(hash, &strand).with_sequence(message.interaction.sequence),
         }
     }
 }

@@ -116,6 +116,7 @@ impl TiesBuilder {
             }
             let entry = Entry {
                 time: message.time,
+                sequence: message.sequence,
                 message_id: message.message_id.clone(),
                 value: value.clone(),
                 source: message.source.clone(),

@@ -5,7 +5,9 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
-use acquaint_profile::{Interaction, Kind, MessageId, Money, Thousandths, Timestamp, Value};
+use acquaint_profile::{
+    Interaction, Kind, MessageId, Money, Sequence, Thousandths, Timestamp, Value,
+};
 use acquaint_story::{AGENTS, Report, Topic};
 use serde::{Deserialize, Serialize};
 
@@ -70,7 +72,8 @@ pub(crate) type Properties = Arc<[(Path, Vec<Value>)]>;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Event {
     pub(crate) time: Timestamp,
-    /// A record leaves it empty for a routine event that is the only one of its time.
+    /// A record leaves it and the id empty for a routine event that is the only one of its time.
+    pub(crate) sequence: Sequence,
     pub(crate) message_id: MessageId,
     pub(crate) shape: Arc<Shape>,
     pub(crate) properties: Properties,
@@ -161,6 +164,7 @@ impl Event {
         shape.add_inferred(shown, &mut properties);
         Self {
             time: interaction.time,
+            sequence: interaction.sequence,
             message_id: interaction.message_id.clone(),
             shape: Arc::new(shape),
             properties: properties.into(),
@@ -171,7 +175,7 @@ impl Event {
     pub(crate) fn cmp_message(&self, message: &Interaction) -> Ordering {
         self.time.cmp(&message.time).then_with(|| match self.message_id.as_str() {
             "" => Ordering::Equal,
-            _ => self.message_id.cmp(&message.message_id),
+            _ => (self.sequence, &self.message_id).cmp(&(message.sequence, &message.message_id)),
         })
     }
 

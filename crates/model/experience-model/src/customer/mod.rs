@@ -197,9 +197,9 @@ impl<'a> Customer<'a> {
 
     /// The place of a message of the story.
     pub(crate) fn place(&self, (time, id): &(Timestamp, MessageId)) -> Place {
-        let found =
-            self.events.binary_search_by_key(&(time, id), |one| (&one.time, &one.message_id));
-        found.map(|index| self.events[index].place.clone()).unwrap_or_default()
+        let later = &self.events[self.events.partition_point(|one| one.time < *time)..];
+        let mut of_time = later.iter().take_while(|one| one.time == *time);
+        of_time.find(|one| one.message_id == *id).map(|one| one.place.clone()).unwrap_or_default()
     }
 
     /// The values of a property of an event. The revenue of an order is its latest amount.

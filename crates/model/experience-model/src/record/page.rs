@@ -1,11 +1,11 @@
 //! The stored form of entries. A page has each shape, each path and each list of properties once,
-//! so a routine entry takes about 15 bytes. It has the id of its message only if that orders the
-//! events of one time.
+//! so a routine entry takes about 15 bytes. It has the sequence and the id of its message only if
+//! they order the events of one time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_profile::{MessageId, Timestamp, Value};
+use acquaint_profile::{MessageId, Sequence, Timestamp, Value};
 use serde::{Deserialize, Serialize};
 
 use super::{Arrival, Entry};
@@ -28,6 +28,8 @@ struct Page<Id, Values> {
     /// The properties of all lists, each with the index of its path.
     properties: Vec<(usize, Values)>,
     rows: Vec<Row<Id>>,
+    /// The sequences of the events that have an id.
+    sequences: Vec<Sequence>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -63,14 +65,16 @@ impl Entry {
     pub fn write_page(entries: &[Self], bytes: &mut Vec<u8>) -> Result<(), PageError> {
         debug_assert!(entries.is_sorted_by_key(|entry| entry.time));
         let (mut shapes, mut properties, mut last) = (Table::new(), Table::new(), 0);
+        let mut sequences = Vec::new();
         let rows = Vec::from_iter(entries.iter().enumerate().map(|(place, entry)| Row {
             step_ms: entry.time.0 - std::mem::replace(&mut last, entry.time.0),
             arrival: entry.arrival,
             event: entry.event.as_ref().map(|event| {
                 let around = &entries[place.saturating_sub(1)..entries.len().min(place + 2)];
                 let is_alone = around.iter().filter(|one| one.time == entry.time).count() == 1;
-                let id =
-                    if is_alone && event.report.is_none() { "" } else { event.message_id.as_str() };
+                let has_id = !is_alone || event.report.is_some();
+                let id = if has_id { event.message_id.as_str() } else { "" };
+                sequences.extend((!id.is_empty()).then_some(event.sequence));
                 (shapes.index(&event.shape), properties.index(&event.properties), id)
             }),
         }));
@@ -78,7 +82,7 @@ impl Entry {
         let lengths = lists.iter().map(|list| list.len()).collect();
         let all = lists.iter().flat_map(|list| list.iter());
         let properties = all.map(|(path, values)| (paths.index(&path.0), values)).collect();
-        let page = Page { shapes: shapes.values, paths: paths.values, lengths, properties, rows };
+        let page = Page { shapes: shapes.values, paths: paths.values, lengths, properties, rows, sequences };
         let written =
             bincode::serde::encode_into_std_write(page, bytes, bincode::config::standard());
         written.map(drop).map_err(|error| PageError(error.to_string()))
@@ -87,17 +91,20 @@ impl Entry {
     /// The entries of a page.
     pub fn read_page(bytes: &[u8]) -> Result<Vec<Self>, PageError> {
         let config = bincode::config::standard().with_limit::<DECODED_BYTES_MAX>();
-        let (Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows }, _) =
+        let (Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows, sequences }, _) =
             bincode::serde::decode_from_slice(bytes, config)
                 .map_err(|error| PageError(error.to_string()))?;
         let properties = lists(&paths, &lengths, properties)?;
         let (mut entries, mut time) = (Vec::with_capacity(rows.len() + 1), Timestamp(0));
+        let mut sequences = sequences.into_iter();
         for Row { step_ms, arrival, event } in rows {
             time.0 = time.0.saturating_add(step_ms);
             let event = event.map(|(shape, values, id)| {
                 let (shape, values) = shapes.get(shape).zip(properties.get(values))?;
                 let (shape, properties) = (Arc::clone(shape), Arc::clone(values));
-                Some(Event { time, message_id: id, shape, properties })
+                let has_id = !id.as_str().is_empty();
+                let sequence = if has_id { sequences.next()? } else { Sequence::NONE };
+                Some(Event { time, sequence, message_id: id, shape, properties })
             });
             let event = event.map(|found| found.ok_or_else(|| PageError("invalid index".into())));
             entries.push(Self { time, arrival, event: event.transpose()? });

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_experience_model::{Customer, Definitions, History};
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{
-    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Rollup, Timestamp,
-    Trust, Value, fold,
+    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Rollup, Sequence,
+    Timestamp, Trust, Value, fold,
 };
 
 /// A message of a server on the channel `web`. The event `identify` sets traits.
@@ -25,6 +25,7 @@ pub(crate) fn message(time: i64, event: &str, fields: serde_json::Value) -> Inte
         event: Some(event.to_owned()),
         channel: "web".parse().expect("a channel"),
         time: Timestamp(time),
+        sequence: Sequence::NONE,
         received: Timestamp(time),
         identifiers: Identifiers::new(&namespaces, vec![email]).expect("one identifier"),
         traits,

@@ -8,6 +8,7 @@ mod flags;
 mod import_mark;
 mod kind;
 mod message_id;
+mod sequence;
 mod texts;
 mod trust;
 
@@ -22,6 +23,7 @@ pub use fact_event::FactEvent;
 pub use flags::Flags;
 pub use kind::Kind;
 pub use message_id::MessageId;
+pub use sequence::Sequence;
 pub use trust::Trust;
 
 use crate::{Identifiers, Timestamp, Value};
@@ -40,6 +42,8 @@ pub struct Interaction {
     pub channel: Channel,
     /// The event time, corrected for the sender's clock.
     pub time: Timestamp,
+    /// The place among the messages of this time.
+    pub sequence: Sequence,
     /// The time of receipt. The fold does not read it, so the same message received at another time
     /// gives the same profile.
     pub received: Timestamp,

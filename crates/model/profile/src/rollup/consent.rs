@@ -1,6 +1,6 @@
 //! The consent of a customer to a purpose.
 //!
-//! - The later decision holds. At equal times, the one that allows less does.
+//! - The later decision holds. At equal times an opt-out does, whatever the sequences are.
 //! - A grant with a doubtful time holds only if there is no other decision.
 
 use std::cmp::{Ordering, Reverse};
@@ -51,7 +51,10 @@ impl Consent {
 
 impl Ranked for Consent {
     fn rank(entry: &Entry<Self>, other: &Entry<Self>) -> Ordering {
-        let rank = |entry: &Entry<Self>| (entry.value.is_certain(), entry.time, entry.value);
+        let rank = |entry: &Entry<Self>| {
+            let is_opt_out = entry.value == Self::Refused;
+            (entry.value.is_certain(), entry.time, is_opt_out, entry.sequence, entry.value)
+        };
         rank(entry).cmp(&rank(other)).then_with(|| entry.message_id.cmp(&other.message_id))
     }
 }

@@ -7,17 +7,18 @@ use std::ops::Bound;
 use serde::{Deserialize, Serialize};
 
 use super::{Keep, Precedence};
-use crate::{Interaction, Map, MessageId, Monoid, Semilattice, Timestamp, Value};
+use crate::{Interaction, Map, MessageId, Monoid, Semilattice, Sequence, Timestamp, Value};
 
 /// A value with its origin.
 ///
-/// Entries are ordered by their fields: first time, then message id. Value and source break the tie
-/// between two messages that share both (the same message id with other identifiers), so that every
-/// replica chooses the same entry.
+/// Entries are ordered by their fields: first time, then sequence. The other fields break the tie
+/// between two messages that share both, so that every replica chooses the same entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Entry<V> {
     /// The event time of the message.
     pub time: Timestamp,
+    /// The place of the message among those of this time.
+    pub sequence: Sequence,
     /// The id of the message.
     pub message_id: MessageId,
     /// The value.
@@ -34,6 +35,7 @@ impl<V> Entry<V> {
     pub(super) fn of(interaction: &Interaction, value: V) -> Self {
         Self {
             time: interaction.time,
+            sequence: interaction.sequence,
             message_id: interaction.message_id.clone(),
             value,
             source: interaction.source.clone(),
@@ -41,9 +43,14 @@ impl<V> Entry<V> {
         }
     }
 
-    /// The order by time, then by message id.
-    pub(super) fn by_time(&self, other: &Self) -> Ordering {
-        (self.time, &self.message_id).cmp(&(other.time, &other.message_id))
+    /// The time with the sequence. Of two statements, the later one has the greater moment.
+    pub fn moment(&self) -> (Timestamp, Sequence) {
+        (self.time, self.sequence)
+    }
+
+    /// The order by moment, then by message id.
+    pub fn by_time(&self, other: &Self) -> Ordering {
+        self.moment().cmp(&other.moment()).then_with(|| self.message_id.cmp(&other.message_id))
     }
 }
 

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::reading::OrderStep;
 use crate::system::System;
-use crate::{Currency, Money, Monoid, Thousandths, Timestamp, Value};
+use crate::{Currency, Money, Monoid, Sequence, Thousandths, Timestamp, Value};
 
 /// A choice among the large parts of a rollup. The small ones, such as consents, are always read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -176,7 +176,7 @@ impl PartReader {
 // The forms of the stored types. A test of the storage compares them with the types themselves.
 
 /// A key of [`Latest`], and its entry.
-type Statement<'a, K, V> = ((K, bool), (Timestamp, &'a str, V, &'a str));
+type Statement<'a, K, V> = ((K, bool), (Timestamp, Sequence, &'a str, V, &'a str));
 type PreferenceForm<'a> = Statement<
     'a,
     (&'a str, Option<&'a str>, Origin),

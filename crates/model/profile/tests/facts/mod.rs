@@ -13,8 +13,8 @@ mod traits;
 mod trust;
 
 use acquaint_profile::{
-    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Profile, Rollup, Timestamp,
-    Trust, Value, fold,
+    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Profile, Rollup, Sequence,
+    Timestamp, Trust, Value, fold,
 };
 use serde_json::json;
 
@@ -33,6 +33,7 @@ fn message(kind: &str, given: serde_json::Value) -> Interaction {
         event: text("event").map(str::to_owned),
         channel: "web".parse().unwrap(),
         time: Timestamp::parse_rfc3339(text("time").unwrap_or("2025-01-01T12:00:00Z")).unwrap(),
+        sequence: Sequence::NONE,
         received: Timestamp(0),
         identifiers: Identifiers::new(&namespaces, vec![user]).unwrap(),
         traits: map("traits"),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 use acquaint_profile::{
-    Flags, Identifiers, Interaction, Kind, Namespaces, Rollup, Timestamp, Trust, Value,
+    Flags, Identifiers, Interaction, Kind, Namespaces, Rollup, Sequence, Timestamp, Trust, Value,
 };
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -30,6 +30,7 @@ fn interaction() -> Interaction {
         event: Some("Order Completed".into()),
         channel: "web".parse().unwrap(),
         time: Timestamp(1_735_689_743_218),
+        sequence: Sequence::new(Some(400), 1_735_689_743_299_007),
         received: Timestamp(1_735_689_743_299),
         identifiers: Identifiers::new(&Namespaces::builtin(), identifiers).unwrap(),
         traits: BTreeMap::from([

@@ -10,7 +10,8 @@ use acquaint_profile::rollup::{
     TRAITS_MAX,
 };
 use acquaint_profile::{
-    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Timestamp, Trust, Value,
+    Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, Sequence, Timestamp, Trust,
+    Value,
 };
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -146,6 +147,7 @@ fn interaction(draw: &Draw) -> Interaction {
         },
         channel: format!("channel-{}", of(2 * CHANNELS_MAX)).parse().unwrap(),
         time: Timestamp(i64::from(draw.day) * DAY + i64::from(draw.moment)),
+        sequence: Sequence::new(None, u64::from(draw.number.unsigned_abs()) % 3),
         received: Timestamp(Timestamp::MAX.0 - i64::from(draw.number.unsigned_abs())),
         identifiers: Identifiers::new(&namespaces, vec![identifier]).unwrap(),
         traits: traits(draw),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::rollup::{BROWSER_PURPOSES_MAX, BROWSERS_MAX, CONSENTS_MAX, Consent};
 use acquaint_profile::{
     Browser, ConsentSum, Flags, Identifier, Identifiers, Interaction, Kind, Monoid, Namespaces,
-    Place, Rollup, Timestamp, Trust, Value, fold,
+    Place, Rollup, Sequence, Timestamp, Trust, Value, fold,
 };
 use proptest::prelude::*;
 
@@ -55,6 +55,7 @@ impl Decision {
             event: Some("Consent Updated".to_owned()),
             channel: "web".parse().unwrap(),
             time: Timestamp(self.time),
+            sequence: Sequence::NONE,
             received: Timestamp(self.time),
             identifiers: Identifiers::new(&Namespaces::builtin(), identifiers).unwrap(),
             traits: BTreeMap::new(),

@@ -58,7 +58,7 @@ impl AccountChanges<'_> {
         Ok(Some(old))
     }
 
-    /// The candidate with the greatest message id among those of one trait and time. The stored
+    /// The candidate with the greatest sequence among those of one trait and time. The stored
     /// ones can be all members, so they are read only if the one that `held` is gone.
     fn best_of_its_time(
         &self,

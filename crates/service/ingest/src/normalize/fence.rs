@@ -13,7 +13,7 @@ use acquaint_mentions::{in_texts, remove_from_texts};
 use acquaint_profile::{Flags, Identifier, IdentifierId, Timestamp, WIDE_PURPOSES, purpose_key};
 use acquaint_replica::{Erasures, WorkspaceErasures};
 use acquaint_storage::command::IngestMessage;
-use acquaint_storage::row::Tombstone;
+use acquaint_storage::row::{MessagePrefix, Tombstone};
 use acquaint_storage::{InteractionId, MessageHash};
 
 use super::time::SenderTime;
@@ -92,7 +92,9 @@ impl Normalizer<'_> {
             return Err("the message names an erased person");
         }
         let id = || InteractionId::of(MessageHash::of(interaction.message_id.as_str()), strand);
-        if own.has_removed(*anchor, || id().into()) {
+        if own.has_removed(*anchor, || id().into())
+            || own.has_removed(*anchor, || MessagePrefix::first_half(id()))
+        {
             return Ok(Standing::Removed);
         }
         // Another customer can log in on the device of an erased person. The id that an import

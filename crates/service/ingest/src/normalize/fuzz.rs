@@ -87,6 +87,7 @@ fn received_messages() {
         may_restore: true,
         email_in_properties: true,
         received: Timestamp::parse_rfc3339("2026-01-31T12:00:00Z").expect("it is a time"),
+        first_receipt: 1,
         delivery: &Delivery::new(Some("request-1")),
         import_run: None,
         history_ms: 3_600_000,

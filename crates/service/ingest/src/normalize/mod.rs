@@ -16,6 +16,7 @@ mod login_proof;
 pub(crate) mod message_id;
 pub(crate) mod order_sources;
 mod receipt;
+pub(crate) mod receipt_numbers;
 pub(crate) mod rudderstack;
 pub(crate) mod time;
 mod time_text;
@@ -58,6 +59,8 @@ pub(crate) struct Normalizer<'a> {
     /// Whether `properties.email` of an event identifies its customer.
     pub(crate) email_in_properties: bool,
     pub(crate) received: Timestamp,
+    /// The number of the receipt of the first message. The others have the next ones.
+    pub(crate) first_receipt: u64,
     /// For the ids of messages that have none.
     pub(crate) delivery: &'a Delivery,
     /// The run whose mark the messages get.
@@ -105,7 +108,7 @@ impl Normalizer<'_> {
         };
         let receipt = match &message.recorded {
             Some(recorded) => Receipt::recorded(self, &message, recorded)?,
-            None => Receipt::new(self, &message)?,
+            None => Receipt::new(self, &message, index)?,
         };
         flags |= receipt.flags;
         let channel = channel(&message);
@@ -128,6 +131,7 @@ impl Normalizer<'_> {
             event,
             channel,
             time: receipt.time,
+            sequence: receipt.sequence,
             received: receipt.received,
             identifiers: receipt.identifiers,
             traits: values("traits", message.traits)?,

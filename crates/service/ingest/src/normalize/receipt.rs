@@ -8,7 +8,7 @@
 use acquaint_access::Scope;
 use acquaint_api::tracking::{Message, Recorded, RejectReason};
 use acquaint_identity::Trust;
-use acquaint_profile::{Flags, Form, Identifier, Identifiers, Interaction, Timestamp};
+use acquaint_profile::{Flags, Form, Identifier, Identifiers, Interaction, Sequence, Timestamp};
 
 use super::{Normalizer, Origin, Refused, invalid, time};
 use crate::things;
@@ -16,6 +16,7 @@ use crate::things;
 /// The values of one interaction.
 pub(crate) struct Receipt {
     pub(crate) time: Timestamp,
+    pub(crate) sequence: Sequence,
     pub(crate) received: Timestamp,
     pub(crate) identifiers: Identifiers,
     pub(crate) source: String,
@@ -26,8 +27,12 @@ pub(crate) struct Receipt {
 }
 
 impl Receipt {
-    /// The receipt of a message from its sender.
-    pub(crate) fn new(normalizer: &Normalizer<'_>, message: &Message) -> Result<Self, Refused> {
+    /// The receipt of a message from its sender, with this index in its batch.
+    pub(crate) fn new(
+        normalizer: &Normalizer<'_>,
+        message: &Message,
+        index: usize,
+    ) -> Result<Self, Refused> {
         let aliases = &normalizer.workspace.story.aliases;
         time::check_form(message, aliases)
             .map_err(|detail| (RejectReason::InvalidTime, detail.to_owned()))?;
@@ -38,6 +43,7 @@ impl Receipt {
         let trust = normalizer.trust_of(message, &identifiers, &mut flags);
         Ok(Self {
             time: resolved.time,
+            sequence: Sequence::new(resolved.microseconds, normalizer.first_receipt + index as u64),
             received: normalizer.received,
             identifiers,
             source: normalizer.source.to_owned(),
@@ -78,6 +84,10 @@ impl Receipt {
             return Err(member("source", &expected));
         }
         let time = time_of("time", message.timestamp.as_deref().unwrap_or_default())?;
+        let sequence = match &recorded.sequence {
+            Some(text) => text.parse().map_err(|_| member("sequence", "that of an export"))?,
+            None => Sequence::NONE,
+        };
         let identifiers = identifiers(normalizer, &recorded.identifiers)?;
         let mut flags = match recorded.order_source {
             Some(true) => Flags::ORDER_SOURCE,
@@ -92,7 +102,16 @@ impl Receipt {
             flags |= Flags::BY_ID;
         }
         let source = recorded.source.clone();
-        Ok(Self { time, received, identifiers, source, trust, flags, without_thing: None })
+        Ok(Self {
+            time,
+            sequence,
+            received,
+            identifiers,
+            source,
+            trust,
+            flags,
+            without_thing: None,
+        })
     }
 }
 

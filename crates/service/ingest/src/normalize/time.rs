@@ -1,13 +1,14 @@
 //! The time of an interaction.
 //!
-//! - `timestamp` is used unchanged, unless `sentAt` shows that the sender's clock is wrong. A
-//!   difference to our clock of up to [`CLOCK_TOLERANCE_MS`] is latency and changes nothing, so a
-//!   retry gets the same time. A larger difference is added to the time, with a flag.
-//! - An opt-out that is reported as it is made has the tolerance [`CONSENT_TOLERANCE_MS`].
+//! - `timestamp` is used unchanged, unless `sentAt` shows that the sender's clock is wrong. The
+//!   difference to our clock is then added to the time, with a flag.
+//! - A `sentAt` up to [`LATENCY_MS_MAX`] before the receipt is latency and changes nothing, so a
+//!   stalled request keeps its place. No latency explains one after the receipt, so a fast clock
+//!   has only the tolerance [`SKEW_MS_MAX`]. So has an opt-out that is reported as it is made.
 //! - The [`QUEUEING_LIBRARIES`] write `sentAt` once. For them an earlier one is a delay.
 //! - `originalTimestamp` is the uncorrected time in Segment's format. If a message has both,
 //!   `timestamp` is already corrected.
-//! - A time later than receipt by more than [`FUTURE_TOLERANCE_MS`] is replaced by the time of
+//! - A time later than receipt by more than [`SKEW_MS_MAX`] is replaced by the time of
 //!   receipt, and the interaction gets a flag.
 //! - A time without an offset is read in UTC, with a flag. If it can be the present in some zone,
 //!   it is ignored instead.
@@ -25,14 +26,12 @@ use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Timestamp};
 
 use super::consents::{Consents, is_imported, is_undated};
-use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, readable};
+use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, readable, microseconds_of};
 
-/// The difference between the clocks of sender and receiver that is ignored.
-const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
-/// The maximum distance of a time in the future.
-const FUTURE_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
-/// The error of a clock up to which a decision is certain: synchronized clocks differ by less.
-const CONSENT_TOLERANCE_MS: i64 = 2_000;
+/// The longest delay between `sentAt` and the receipt that shows no slow clock.
+const LATENCY_MS_MAX: i64 = 5 * 60 * 1_000;
+/// The error of a clock that is ignored: synchronized clocks differ by less.
+const SKEW_MS_MAX: i64 = 2_000;
 
 /// The libraries that write `sentAt` when they close a batch, and keep it while they are offline.
 const QUEUEING_LIBRARIES: [&str; 3] = ["analytics-swift", "analytics-kotlin", "analytics-csharp"];
@@ -44,6 +43,8 @@ const DAY_END_MS: i64 = 36 * 3_600_000 - 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Resolved {
     pub(crate) time: Timestamp,
+    /// The digits of the sender's time below a millisecond. `None` if it is that of the receipt.
+    pub(crate) microseconds: Option<u16>,
     /// The flags of the corrections.
     pub(crate) flags: Flags,
 }
@@ -72,6 +73,7 @@ pub(crate) fn resolve(
     };
     let sent = read(&message.sent_at);
     let mut given = read(&message.timestamp);
+    let text = if given.is_some() { &message.timestamp } else { &message.original_timestamp };
     if consents.has_opt_out && !consents.has_grant {
         given = given.map(|given| given.max(opt_out_time(message, aliases).unwrap_or(given)));
     }
@@ -80,12 +82,14 @@ pub(crate) fn resolve(
     // Even an original time that cannot be read shows that the other one is corrected.
     let is_final = given.is_some() && message.original_timestamp.is_some();
     let delay = sent.map_or(0, |sent| received.0.saturating_sub(sent.0));
-    let is_prompt = delay.saturating_abs() <= CLOCK_TOLERANCE_MS;
+    let is_prompt = delay.saturating_abs() <= LATENCY_MS_MAX;
     // A clock that is a little slow would put an opt-out before the grant that it ends.
-    let is_slow_opt_out = consents.are_live && consents.has_opt_out && delay > CONSENT_TOLERANCE_MS;
-    let is_clock_wrong = (!is_prompt || is_slow_opt_out) && (delay < 0 || !is_queued(message));
+    let is_slow_opt_out = consents.are_live && consents.has_opt_out && delay > SKEW_MS_MAX;
+    let is_clock_slow = (delay > LATENCY_MS_MAX || is_slow_opt_out) && !is_queued(message);
+    let is_clock_fast = delay < -SKEW_MS_MAX;
     let mut time = stated.unwrap_or(received);
-    if stated.is_some() && !is_final && is_clock_wrong {
+    let mut microseconds = stated.and(text.as_deref()).and_then(microseconds_of);
+    if stated.is_some() && !is_final && (is_clock_slow || is_clock_fast) {
         time = Timestamp(time.0.saturating_add(delay));
         flags |= Flags::TIME_CORRECTED;
     }
@@ -93,21 +97,22 @@ pub(crate) fn resolve(
     if stated.is_none() && (consents.has_grant || !consents.has_opt_out) {
         time = Timestamp(time.0 - i64::from(retry_ms));
     }
-    let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
-    if time.0 > received.0.saturating_add(tolerance) {
-        (time, flags) = (received, flags | Flags::TIME_CLAMPED);
-    } else if time < TIME_MIN {
-        (time, flags) = (received, flags | Flags::TIME_DROPPED);
+    let is_future = time.0 > received.0.saturating_add(SKEW_MS_MAX);
+    if is_future || time < TIME_MIN {
+        flags |= if is_future { Flags::TIME_CLAMPED } else { Flags::TIME_DROPPED };
+        time = received;
+        microseconds = None;
     }
     let is_certain = match stated {
         Some(stated) => {
             let moved = original.map_or(0, |original| stated.0 - original.0);
-            time == stated && moved <= CLOCK_TOLERANCE_MS && delay >= -CONSENT_TOLERANCE_MS
+            time == stated && moved <= LATENCY_MS_MAX && !is_clock_fast
         }
         None => consents.are_live && is_prompt && flags == Flags::NONE,
     };
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && (!is_certain || is_undated(message)));
-    Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
+    let time = if consents.has_any() { time.min(received) } else { time };
+    Resolved { time, microseconds, flags }
 }
 
 /// The last moment that the time of an imported row can mean, if its event is an opt-out.
@@ -122,7 +127,7 @@ fn consent_on_day(message: &Message, consents: &Consents, received: Timestamp) -
     let start = readable(&format!("{day}T00:00:00Z"))?;
     let time = if consents.has_opt_out { Timestamp(start.0 + DAY_END_MS) } else { start };
     let flags = if consents.has_grant { Flags::TIME_DOUBTFUL } else { Flags::NONE };
-    Some(Resolved { time: time.min(received), flags })
+    Some(Resolved { time: time.min(received), microseconds: Some(0), flags })
 }
 
 /// The texts that can give a message its time, the best first.
@@ -146,7 +151,8 @@ fn past_without_offset(
     }
     let mut flags = Flags::TIME_CORRECTED;
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant);
-    Some(Resolved { time: if consents.has_opt_out { local.latest } else { local.in_utc }, flags })
+    let time = if consents.has_opt_out { local.latest } else { local.in_utc };
+    Some(Resolved { time, microseconds: Some(0), flags })
 }
 
 /// Refuses a message whose date cannot be read: at its receipt, it would outrank newer messages.
@@ -250,11 +256,37 @@ mod tests {
             Flags::NONE,
         );
         check(
-            json!({"timestamp": "2026-01-31T12:05:00Z"}),
-            "2026-01-31T12:05:00.000Z",
+            json!({"timestamp": "2026-01-31T12:00:02Z", "sentAt": "2026-01-31T12:00:02Z"}),
+            "2026-01-31T12:00:02.000Z",
             Flags::NONE,
         );
-        check(json!({"timestamp": "2026-01-31T12:05:01Z"}), RECEIVED, Flags::TIME_CLAMPED);
+    }
+
+    #[test]
+    fn a_clock_that_is_minutes_fast_gives_no_time_in_the_future() {
+        let ahead = json!({"timestamp": "2026-01-31T12:02:50Z", "sentAt": "2026-01-31T12:03:00Z"});
+        check(ahead, "2026-01-31T11:59:50.000Z", Flags::TIME_CORRECTED);
+        check(json!({"timestamp": "2026-01-31T12:00:03Z"}), RECEIVED, Flags::TIME_CLAMPED);
+    }
+
+    #[test]
+    fn the_digits_below_a_millisecond_are_kept() {
+        for (members, expected) in [
+            (json!({"timestamp": "2026-01-31T11:00:00Z"}), Some(0)),
+            (json!({"timestamp": "2026-01-31T11:00:00.12+01:00"}), Some(0)),
+            (json!({"timestamp": "2026-01-31T11:00:00.1234Z"}), Some(400)),
+            (
+                json!({"timestamp": "x", "originalTimestamp": "2026-01-31T11:00:00.000001Z"}),
+                Some(1),
+            ),
+            (json!({"timestamp": "2026-01-31T11:00:00.123456789Z"}), Some(456)),
+            (json!({"timestamp": "2026-01-31T13:00:00.123456Z"}), None),
+            (json!({"originalTimestamp": "1.23456"}), None),
+            (json!({"timestamp": "1769857200.123456"}), Some(456)),
+            (json!({}), None),
+        ] {
+            assert_eq!(resolved(&members).microseconds, expected, "{members}");
+        }
     }
 
     #[test]

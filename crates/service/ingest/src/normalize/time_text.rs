@@ -49,12 +49,21 @@ pub(super) fn is_unknown_form(text: &str) -> bool {
     has_number && moment(text).is_none() && LocalTime::parse(text).is_none()
 }
 
+/// The microseconds that the time of a text has beyond its milliseconds.
+pub(super) fn microseconds_of(text: &str) -> Option<u16> {
+    u16::try_from(moment_us(text)?.rem_euclid(1_000)).ok()
+}
+
 fn moment(text: &str) -> Option<Timestamp> {
+    Some(Timestamp(moment_us(text)?.div_euclid(1_000)))
+}
+
+fn moment_us(text: &str) -> Option<i64> {
     let text = text.trim();
     let of_mail = || DateTimeParser::new().parse_timestamp(text).ok();
     let time = text.parse::<jiff::Timestamp>().ok();
     let time = time.or_else(|| respelled(text)).or_else(of_mail);
-    time.map(|time| Timestamp(time.as_millisecond())).or_else(|| counted(text))
+    time.map(|time| time.as_microsecond()).or_else(|| counted_us(text))
 }
 
 /// `12:00:00 UTC` of databases, `12:00:00 +0100` of Ruby, `12:00:00 +0000 UTC` of Go, and
@@ -65,11 +74,11 @@ fn respelled(text: &str) -> Option<jiff::Timestamp> {
 }
 
 /// Seconds, milliseconds, microseconds or nanoseconds since 1970.
-fn counted(text: &str) -> Option<Timestamp> {
+fn counted_us(text: &str) -> Option<i64> {
     let number: f64 = text.parse().ok()?;
     let by_unit = [number * 1e3, number, number / 1e3, number / 1e6];
     let milliseconds = by_unit.into_iter().find(|one| COUNTED_MS.contains(one))?;
-    Some(Timestamp(milliseconds.round() as i64))
+    Some((milliseconds * 1e3).round() as i64)
 }
 
 #[cfg(test)]

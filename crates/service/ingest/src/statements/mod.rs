@@ -135,6 +135,7 @@ impl Ingest {
         let workspace = self.local.workspace(caller.workspace)?;
         let mut permit =
             self.admission.admit(caller, &workspace, 1, &IngestOptions::default()).await?;
+        let received = self.local.clock().of_receipt();
         let normalizer = Normalizer {
             workspace: &workspace,
             source: stored_source(&caller.source),
@@ -142,7 +143,8 @@ impl Ingest {
             origin: Origin::Api,
             may_restore: false,
             email_in_properties: false,
-            received: self.local.clock().of_receipt(),
+            received,
+            first_receipt: self.receipt_numbers.reserve(received, 1),
             delivery: &Delivery::of(attempt),
             import_run: None,
             history_ms: self.local.config().experience.history_ms(),

@@ -36,7 +36,8 @@ impl Found {
             return self.revisions.push(key, old.strand, Edit::Erase);
         };
         let IngestMessage { anchor, strand, interaction, .. } = rest.clone();
-        let row = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), &strand);
+        let row = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), &strand)
+            .with_sequence(interaction.sequence);
         let (slot, workspace, time) = (Slot::of(&anchor), workspace.id, interaction.time);
         let new_key = Key::Interaction { slot, workspace, anchor, time, row };
         if new_key != *key {

@@ -53,6 +53,7 @@ fn statement(
         event: Some("Consent Updated".to_owned()),
         channel: message.channel.clone(),
         time: message.time,
+        sequence: message.sequence,
         received: message.received,
         identifiers,
         traits: BTreeMap::new(),

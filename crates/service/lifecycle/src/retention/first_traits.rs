@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::rollup::Keep;
-use acquaint_profile::{Flags, MessageId, Rollup, Timestamp};
+use acquaint_profile::{Flags, MessageId, Rollup, Sequence, Timestamp};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read};
 
@@ -19,7 +19,7 @@ use crate::rows::PAGE_ROWS;
 #[derive(Default)]
 pub(super) struct FirstTraits {
     /// The first message on each of the [`subjects`].
-    first: BTreeMap<NameHash, (Timestamp, MessageId)>,
+    first: BTreeMap<NameHash, (Timestamp, Sequence, MessageId)>,
     after: Option<Key>,
     is_complete: bool,
 }
@@ -41,7 +41,11 @@ impl FirstTraits {
                 if self.first.len() < KNOWN_MAX && self.can_be_first(&subject, row) {
                     self.first.insert(
                         subject,
-                        (row.interaction.time, row.interaction.message_id.clone()),
+                        (
+                            row.interaction.time,
+                            row.interaction.sequence,
+                            row.interaction.message_id.clone(),
+                        ),
                     );
                 }
             }
@@ -62,8 +66,8 @@ impl FirstTraits {
     }
 
     fn can_be_first(&self, subject: &NameHash, row: &InteractionRow) -> bool {
-        let own = (&row.interaction.time, &row.interaction.message_id);
-        self.first.get(subject).is_none_or(|(time, id)| own <= (time, id))
+        let own = (&row.interaction.time, &row.interaction.sequence, &row.interaction.message_id);
+        self.first.get(subject).is_none_or(|(time, sequence, id)| own <= (time, sequence, id))
     }
 }
 

@@ -134,7 +134,7 @@ async fn a_running_sum_follows_an_overflow_row() {
             let found = lookup(&node, "user_id:u1").await.unwrap().traits.unwrap();
             assert!(json!(found) == expected, "after message {number}");
         }
-        assert_eq!(overflow_rows(&node), usize::from((1..15).contains(&number)), "{number}");
+        assert_eq!(overflow_rows(&node), usize::from((1..16).contains(&number)), "{number}");
     }
     node.shutdown().await;
 }

@@ -181,11 +181,10 @@ pub(super) fn of_member(
     let stored = rows.map(|rows| rows.get(Table::Accounts, &rows.pseudonym(id))).transpose()?;
     let mut row: AccountRow = stored.flatten().unwrap_or_default();
     for (name, stated) in &tie.traits {
-        let is_newer = row.traits.get(name).map_or(!row.has_more_traits, |held| {
-            let held = &held.stated.entry;
-            let own = &stated.entry;
-            (held.time, &held.message_id) < (own.time, &own.message_id)
-        });
+        let is_newer = row
+            .traits
+            .get(name)
+            .map_or(!row.has_more_traits, |held| held.stated.entry.by_time(&stated.entry).is_lt());
         if is_newer {
             let own = Candidate { name: name.clone(), stated: stated.clone(), author };
             row.traits.insert(name.clone(), own);

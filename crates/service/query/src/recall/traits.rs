@@ -12,7 +12,9 @@ use acquaint_api::profiles::{Section, TraitChangeBody, TraitHistoryBody};
 use acquaint_customer_view::{Part, ReadContext, TimelineOptions, profile_id, unwritten};
 use acquaint_error::Error;
 use acquaint_profile::rollup::{Entry, StatementKey, TRAITS_MAX, TraitRules};
-use acquaint_profile::{AsJson, Flags, Interaction, Kind, MessageId, Rollup, Timestamp, Value};
+use acquaint_profile::{
+    AsJson, Flags, Interaction, Kind, MessageId, Rollup, Sequence, Timestamp, Value,
+};
 use bytes::Bytes;
 
 use super::window::{BUDGET, Window};
@@ -49,7 +51,7 @@ pub(super) struct Replay {
 /// The rows of a window that state traits.
 #[derive(Default)]
 pub(super) struct Statements {
-    rows: Vec<(Timestamp, MessageId, usize)>,
+    rows: Vec<(Timestamp, Sequence, MessageId, usize)>,
     /// Whether retention has reduced a row. It then has removed the equal ones before it.
     has_reduced: bool,
 }
@@ -118,7 +120,8 @@ impl Statements {
     pub(super) fn note(&mut self, row: usize, interaction: &Interaction) {
         self.has_reduced |= interaction.flags.contains(Flags::REDUCED);
         if has_traits(interaction) {
-            self.rows.push((interaction.time, interaction.message_id.clone(), row));
+            let id = interaction.message_id.clone();
+            self.rows.push((interaction.time, interaction.sequence, id, row));
         }
     }
 
@@ -134,7 +137,7 @@ impl Statements {
         let mut traits: BTreeMap<String, Followed> = BTreeMap::new();
         let (mut wanted, mut truncated) = (0, false);
         self.rows.sort_unstable();
-        for (_, _, row) in self.rows {
+        for (.., row) in self.rows {
             let interaction = window.interaction(row)?;
             let mut rollup = Rollup::of(&interaction);
             rollup.apply_trait_rules(rules);
@@ -159,7 +162,7 @@ impl Statements {
             }
         }
         let mut changes = Vec::from_iter(traits.into_values().flat_map(|one| one.changes));
-        changes.sort_by_key(|change| std::cmp::Reverse(change.entry.time));
+        changes.sort_by_key(|change| std::cmp::Reverse(change.entry.moment()));
         Ok(Replay { changes, truncated })
     }
 }

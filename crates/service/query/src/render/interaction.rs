@@ -11,7 +11,9 @@ use acquaint_api::profiles::{AnnotationBody, ExportLine, Section, WithheldBody};
 use acquaint_api::tracking::Note;
 use acquaint_customer_view::{notes, unwritten};
 use acquaint_error::Error;
-use acquaint_profile::{Day, Flags, Identifier, Interaction, Kind, Timestamp, Trust, Value};
+use acquaint_profile::{
+    Day, Flags, Identifier, Interaction, Kind, Sequence, Timestamp, Trust, Value,
+};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -32,6 +34,8 @@ struct InteractionJson<'a> {
     event: Option<Cow<'a, str>>,
     channel: &'a str,
     time: Text<Timestamp>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sequence: Option<Text<Sequence>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     received: Option<Text<Timestamp>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -63,8 +67,8 @@ pub struct InteractionLine<'a> {
     interaction: InteractionJson<'a>,
 }
 
-/// The line of an interaction in an export. It has no time of receipt, because this differs between
-/// runs. The day is there if it counts as evidence.
+/// The line of an interaction in an export. Of its receipt it has what an import must keep: the
+/// sequence, and the day if it counts as evidence.
 pub fn exported<'a>(
     disclosed: &Disclosed<'a>,
     profile_id: Option<String>,
@@ -74,6 +78,7 @@ pub fn exported<'a>(
     let mut interaction = InteractionJson {
         format: Some(ExportLine::FORMAT),
         profile_id,
+        sequence: (interaction.sequence != Sequence::NONE).then_some(Text(interaction.sequence)),
         received: None,
         received_on: is_evidence.then(|| Text(interaction.received.day())),
         withheld: disclosed.withheld(|_| false, true),
@@ -115,6 +120,7 @@ fn json<'a>(disclosed: &Disclosed<'a>, interaction: &'a Interaction) -> Interact
         event: disclosed.event(interaction).map(|event| disclosed.text(event)),
         channel: interaction.channel.as_str(),
         time: Text(interaction.time),
+        sequence: None,
         received: Some(Text(interaction.received)),
         received_on: None,
         identifiers: identifiers_of(disclosed, interaction),

@@ -8,7 +8,7 @@
 //! - Each interaction occurs once, under the profile that it is attributed to. An interaction
 //!   without a customer belongs to the profile of the shared or blocked identifier, which is listed
 //!   like others.
-//! - Lines contain no time of receipt and no position, so equal sets of messages give equal bytes.
+//! - Lines contain no position, so equal sets of stored messages give equal bytes.
 //! - An export can be imported into an empty workspace with the same settings, which then has the
 //!   same export. Facts are last, because they can refer to messages.
 //! - Under a purpose, or with masked identifiers, lines contain only what is visible, and each says

@@ -7,7 +7,7 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::system::System;
 use acquaint_profile::{
     Channel, Currency, Flags, Identifier, Identifiers, Interaction, Kind, MessageId, Money,
-    OrderRules, Settlement, Timestamp, Trust, Value,
+    OrderRules, Sequence, Settlement, Timestamp, Trust, Value,
 };
 use serde::{Serialize, Serializer};
 
@@ -125,6 +125,7 @@ fn interaction(
         event: Some(event.to_owned()),
         channel: Channel::of_library(""),
         time,
+        sequence: Sequence::NONE,
         received: time,
         identifiers: Identifiers::new(&NAMESPACES, vec![anybody]).ok()?,
         traits: BTreeMap::new(),

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_profile::{Flags, Identifiers, Kind, Namespaces, Timestamp, Trust};
+use acquaint_profile::{Flags, Identifiers, Kind, Namespaces, Sequence, Timestamp, Trust};
 use serde_json::{Value, json};
 
 use super::*;
@@ -32,6 +32,7 @@ fn stored(line: &Value) -> Interaction {
         event: line["event"].as_str().map(str::to_owned),
         channel: text("channel").parse().unwrap(),
         time: Timestamp(0),
+        sequence: Sequence::NONE,
         received: Timestamp(0),
         identifiers: Identifiers::new(&Namespaces::builtin().with_vendor_ids(), vec![identifier])
             .unwrap(),

@@ -23,6 +23,13 @@ fn value(body: &impl Serialize) -> Vec<u8> {
     [vec![1, 0], bincode::serde::encode_to_vec(body, bincode::config::standard()).unwrap()].concat()
 }
 
+/// The fields of an interaction in the formats 1 to 3.
+fn released(one: &Interaction) -> impl Serialize {
+    let head = (&one.message_id, one.kind, &one.event, &one.channel, one.time, one.received);
+    let content = (&one.identifiers, &one.traits, &one.properties, &one.context);
+    (head, content, &one.source, one.trust, one.flags)
+}
+
 /// A sample with flat rows, and one of its revoked messages.
 struct Edited {
     sample: Sample,
@@ -80,8 +87,9 @@ impl Edited {
             rank: Rank(0),
             canonical: interaction.identifiers.anchor().value.clone(),
         }];
+        let sibling = self.sibling(id, time);
         let message =
-            (self.sibling(id, time), false, strand, anchor, identifiers, self.contribution("ada"));
+            (released(&sibling), false, strand, anchor, identifiers, self.contribution("ada"));
         value(&(INGEST, workspace, vec![message]))
     }
 }
@@ -90,9 +98,9 @@ impl Edited {
 fn a_message_stays_revoked_in_a_strand_beyond_the_limit_of_a_revocation() {
     let edited = Edited::new();
     let OldMessage { workspace, anchor, strand, interaction, revoked_by, .. } = &edited.revoked;
-    let row = |interaction, first_name, revoked_by| {
+    let row = |interaction: Interaction, first_name, revoked_by| {
         let contribution = edited.contribution(first_name);
-        value(&InteractionRow { interaction, strand: *strand, contribution, revoked_by })
+        value(&(released(&interaction), strand, contribution, revoked_by))
     };
     let earlier = (1..=REVOKE_INTERACTIONS_MAX as i64).map(|number| {
         let time = Timestamp(interaction.time.0 - number);

@@ -183,7 +183,8 @@ fn ingest(
 
 fn key_of(workspace: WorkspaceId, message: &IngestMessage) -> Key {
     let IngestMessage { interaction, anchor, strand, .. } = message;
-    let row = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), strand);
+    let row = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), strand)
+        .with_sequence(interaction.sequence);
     let slot = Slot::of(anchor);
     Key::Interaction { slot, workspace, anchor: *anchor, time: interaction.time, row }
 }

@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, FactId};
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
-use acquaint_storage::command::{
-    AnchorsCommand, Annotate, Revise, RevokeMessage, RevokeStatements,
-};
-use acquaint_storage::row::{FenceRow, InteractionRow, Revocation, SeenRow};
+use acquaint_storage::command::{AnchorsCommand, Annotate, RevokeMessage, RevokeStatements};
+use acquaint_storage::row::{FenceRow, Revocation, SeenRow};
 use acquaint_storage::{GroupId, MessageHash, SlotMap};
 use serde::Deserialize;
 
+use super::interaction::{OldInteraction, OldInteractionRow, OldRevise};
 use super::keys::{self, Fields, Place};
 use super::{OldStore, Release, first, value};
 use crate::Error;
@@ -69,7 +68,7 @@ pub(crate) enum OldAnchorsCommand {
 
 /// An interaction, whether it has daily rollups, its strand, anchor and evidence.
 type IngestMessage =
-    (Interaction, bool, StrandId, IdentifierId, Vec<EvidenceIdentifier>, Contribution);
+    (OldInteraction, bool, StrandId, IdentifierId, Vec<EvidenceIdentifier>, Contribution);
 
 /// A position in an outbox.
 type Position = (u64, u32);
@@ -86,7 +85,7 @@ enum Command {
     Refold(Option<RevokeStatements>),
     IndexStories,
     Fence(FenceRow),
-    Revise(Revise),
+    Revise(OldRevise),
     ReadOptOuts,
     ReadByEdition,
     RankTraits,
@@ -112,7 +111,7 @@ pub(crate) fn command(release: Release, bytes: &[u8]) -> Result<Option<OldAnchor
         Command::Refold(change) => AnchorsCommand::Refold(change),
         Command::RevokeAnnotations(change) => AnchorsCommand::Refold(Some(change)),
         Command::Fence(marks) => AnchorsCommand::Fence(marks),
-        Command::Revise(revise) => AnchorsCommand::Revise(revise),
+        Command::Revise(revise) => AnchorsCommand::Revise(revise.into()),
         Command::Annotate(annotate) => AnchorsCommand::Annotate(annotate),
         Command::TrimOutbox { .. }
         | Command::TrimChanges { .. }
@@ -127,6 +126,7 @@ pub(crate) fn command(release: Release, bytes: &[u8]) -> Result<Option<OldAnchor
 fn ingest(each: impl IntoIterator<Item = (WorkspaceId, Vec<IngestMessage>)>) -> OldAnchorsCommand {
     let messages = each.into_iter().flat_map(|(workspace, messages)| {
         messages.into_iter().map(move |(interaction, _, strand, anchor, _, contribution)| {
+            let interaction = interaction.into();
             let contribution = Some(contribution);
             let revoked_by = BTreeSet::new();
             OldMessage { workspace, anchor, strand, interaction, contribution, revoked_by }
@@ -157,8 +157,9 @@ pub(super) fn message(release: Release, place: Place, bytes: &[u8]) -> Result<Ol
         let contribution = None;
         return Ok(OldMessage { workspace, anchor, strand, interaction, contribution, revoked_by });
     }
-    let InteractionRow { interaction, strand, contribution, revoked_by } =
+    let (interaction, strand, contribution, revoked_by): OldInteractionRow =
         value::decode(NAME, bytes)?;
+    let interaction = interaction.into();
     let contribution = Some(contribution);
     Ok(OldMessage { workspace, anchor, strand, interaction, contribution, revoked_by })
 }

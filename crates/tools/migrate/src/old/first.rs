@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_identity::{self as identity, EvidenceIdentifier, FactId, RevokedMessage, Source};
 use acquaint_profile::{
     self as profile, Channel, Flags, IdentifierId, Identifiers, Kind, MessageId, Namespaces,
-    Region, StrandId, Timestamp, Value, WorkspaceId, WorkspaceSecret,
+    Region, Sequence, StrandId, Timestamp, Value, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_storage::row::{AccessKeyRow, AccessRight, OrderSources, WorkspaceRow};
 use serde::Deserialize;
@@ -82,6 +82,7 @@ impl Interaction {
             event: self.event,
             channel: self.channel,
             time: self.time,
+            sequence: Sequence::NONE,
             received: self.received,
             identifiers: self.identifiers,
             traits: self.traits,

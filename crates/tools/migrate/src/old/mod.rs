@@ -21,6 +21,7 @@ pub(crate) mod first;
 pub(crate) mod fixtures;
 pub(crate) mod graph;
 pub(crate) mod identity;
+mod interaction;
 pub(crate) mod keys;
 pub(crate) mod registry;
 #[cfg(test)]

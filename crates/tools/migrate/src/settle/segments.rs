@@ -170,6 +170,7 @@ mod tests {
             let key = StatementKey { subject: subject.to_owned(), public: false };
             let entry = Entry {
                 time: Timestamp(time),
+                sequence: Default::default(),
                 message_id: "m".parse().unwrap(),
                 value,
                 source: "shop".to_owned(),
