@@ -90,14 +90,18 @@ impl Segments {
         Ok(body(name.to_owned(), row, total.copied().unwrap_or(0), building, &progress))
     }
 
-    /// Deletes a segment. A stock segment returns to its disabled definition.
+    /// Deletes a segment, and gives its members their exits. A stock segment returns to its
+    /// disabled definition.
     pub async fn delete_segment(&self, caller: &Caller, name: &str) -> Result<(), Error> {
         let delete = |known: &Experience, next: &mut ExperienceRow| {
             find(next, name)?;
             require_unused(known, name)?;
-            if next.segments.remove(name).is_some() {
-                next.evaluated = next.revision;
+            match next.segments.get(name).map(|row| row.is_enabled) {
+                Some(true) => redefine(known, next, name),
+                Some(false) => next.evaluated = next.revision,
+                None => {}
             }
+            next.retire(name);
             Ok(())
         };
         self.define(caller, Action::DeleteSegment.on(name), delete).await.map(drop)
@@ -244,7 +248,7 @@ fn put(
     row.id = old.map_or(next.revision, |old| old.id);
     row.version += u32::from(is_new);
     next.segments.insert(name.to_owned(), row);
-    if next.segments.len() > SEGMENTS_MAX {
+    if live(next).count() > SEGMENTS_MAX {
         return Err(invalid_segment(format!(
             "the workspace exceeds the limit of {SEGMENTS_MAX} segments"
         )));
@@ -331,11 +335,17 @@ fn with_stock(row: &ExperienceRow) -> BTreeMap<String, SegmentRow> {
         let (says, when) = (one.says.to_owned(), one.when.to_string());
         (one.name.to_owned(), SegmentRow { says, when, ..SegmentRow::default() })
     });
-    stock.chain(row.segments.clone()).collect()
+    stock.chain(live(row).map(|(name, row)| (name.clone(), row.clone()))).collect()
+}
+
+/// The stored segments that are not deleted.
+fn live(row: &ExperienceRow) -> impl Iterator<Item = (&String, &SegmentRow)> {
+    row.segments.iter().filter(|(key, _)| !ExperienceRow::is_retired(key))
 }
 
 fn find(row: &ExperienceRow, name: &str) -> Result<SegmentRow, Error> {
-    row.segments.get(name).cloned().or_else(|| with_stock(row).remove(name)).ok_or_else(|| {
+    let stored = row.segments.get(name).filter(|_| !ExperienceRow::is_retired(name));
+    stored.cloned().or_else(|| with_stock(row).remove(name)).ok_or_else(|| {
         let message = format!("unknown segment `{name}`: GET /v1/segments lists the segments");
         Error::refused(ErrorCode::SegmentNotFound, message)
     })

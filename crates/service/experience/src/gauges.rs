@@ -13,7 +13,7 @@ use acquaint_experience_rows::customers::WorkspaceProgress;
 use acquaint_priority::Priority;
 use acquaint_profile::{Day, WorkspaceId};
 use acquaint_replica::{Progress, Worker, signed};
-use acquaint_storage::row::TransitionsRow;
+use acquaint_storage::row::{ExperienceRow, TransitionsRow};
 use prometheus::GaugeVec;
 
 use crate::Segments;
@@ -70,7 +70,7 @@ impl Segments {
             if let Some((name, _)) =
                 workspace.experience().row.segments.iter().find(|(_, row)| row.id == one.segment)
             {
-                let labels = [workspace.name.as_str(), name, kind_and_cause(one).0.as_str()];
+                let labels = [workspace.name.as_str(), ExperienceRow::name_in(name), kind_and_cause(one).0.as_str()];
                 self.gauges.transitions.with_label_values(&labels).inc();
             }
         }

@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::stored;
 use crate::codec::Stored;
 
+/// The deleted segments that a workspace remembers.
+const RETIRED_MAX: usize = 200;
+
 /// The segments, the settings and the forecast of a workspace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExperienceRow {
@@ -17,7 +20,7 @@ pub struct ExperienceRow {
     pub evaluated: u32,
     /// The last revision that has changed the settings or the forecast.
     pub configured: u32,
-    /// The segments by name.
+    /// The segments by name, and the [deleted](Self::retire) ones whose exits can be unread.
     pub segments: BTreeMap<String, SegmentRow>,
     /// The settings as JSON. Its member `computed_traits` has the definitions of those.
     pub settings: Option<String>,
@@ -30,6 +33,32 @@ impl ExperienceRow {
     #[must_use]
     pub fn setting(workspace: WorkspaceId) -> String {
         format!("experience-{workspace}")
+    }
+
+    /// Deletes a segment. It stays as a disabled one without a condition, so that its members get
+    /// their exits. Its key is no valid name and sorts before all names, so these exits precede
+    /// the entries of a new segment with its name.
+    pub fn retire(&mut self, name: &str) {
+        let Some(row) = self.segments.remove(name) else { return };
+        let SegmentRow { id, revision, changed_ms, .. } = row;
+        let retired = SegmentRow { id, revision, changed_ms, ..SegmentRow::default() };
+        self.segments.insert(format!("#{:010} {name}", self.revision), retired);
+        // The earliest deletion has the first key.
+        if self.segments.keys().filter(|key| Self::is_retired(key)).count() > RETIRED_MAX {
+            self.segments.pop_first();
+        }
+    }
+
+    /// Whether a key of `segments` is that of a deleted one.
+    #[must_use]
+    pub fn is_retired(key: &str) -> bool {
+        key.starts_with('#')
+    }
+
+    /// The name in a key of `segments`.
+    #[must_use]
+    pub fn name_in(key: &str) -> &str {
+        key.split_once(' ').map_or(key, |(_, name)| name)
     }
 }
 

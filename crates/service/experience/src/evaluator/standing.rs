@@ -52,8 +52,12 @@ impl Comparison<'_> {
         before: &StandingsRow,
     ) -> (BTreeMap<u32, Standing>, Vec<Transition>) {
         let (mut after, mut transitions) = (BTreeMap::new(), Vec::new());
-        for segment in definitions.segments.values() {
+        for (key, segment) in &definitions.segments {
             let known = before.segments.get(&segment.id);
+            let is_retired = ExperienceRow::is_retired(key);
+            if is_retired && known.is_none() {
+                continue;
+            }
             let mut standing = known.copied().unwrap_or_default();
             // A merge does not end a cooldown.
             standing.fired =
@@ -62,7 +66,11 @@ impl Comparison<'_> {
             let of_audience = self.audience(segment, &mut standing);
             // An empty standing says that the exit is recorded.
             let is_exit = self.own().is_some() && (known.is_some() || of_members.is_some());
-            if standing != Standing::default() || is_exit {
+            let is_kept = match is_retired {
+                true => standing.since.is_some() || standing.audience != Audience::Outside,
+                false => standing != Standing::default() || is_exit,
+            };
+            if is_kept {
                 after.insert(segment.id, standing);
             }
             transitions.extend(joined(of_members, of_audience).into_iter().flatten());

@@ -18,7 +18,7 @@ use acquaint_customer_view::{ReadContext, page_size};
 use acquaint_error::Error;
 use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{ProfileId, purpose_key};
-use acquaint_storage::row::{MembershipCause, Silence, Transition, TransitionsRow};
+use acquaint_storage::row::{ExperienceRow, MembershipCause, Silence, Transition, TransitionsRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read};
 use tokio::time::{Instant, timeout_at};
 
@@ -74,7 +74,8 @@ impl Segments {
             news.mark_unchanged();
             let (segments, query) = (Arc::clone(self), query.clone());
             let read = self.reads.read(caller, Action::ReadTransitions, move |context| {
-                query.segment.as_ref().map(|name| readable(context, name)).transpose()?;
+                let live = query.segment.as_ref().filter(|name| !is_retired(context, name));
+                live.map(|name| readable(context, name)).transpose()?;
                 segments.page(context, after, limit, |name, fired| {
                     query.segment.as_ref().is_none_or(|own| own == name)
                         && query.fired.is_none_or(|own| own == fired)
@@ -113,7 +114,7 @@ impl Segments {
         let disclosure = context.disclosure();
         let visible =
             experience.row.segments.iter().filter(|(name, _)| experience.shows(name, disclosure));
-        let visible: BTreeMap<_, _> = visible.map(|(name, row)| (row.id, (name, row))).collect();
+        let visible: BTreeMap<_, _> = visible.map(|(key, row)| (row.id, (ExperienceRow::name_in(key), row))).collect();
         let range = KeyRange::transitions(workspace)
             .after(&Key::Transitions { workspace, number: after.unwrap_or(0) });
         let rows = context.view.scan::<TransitionsRow>(&range, Order::Ascending, ROWS_MAX)?;
@@ -162,7 +163,7 @@ impl Segments {
                     customer.previous.iter().filter(|_| is_of_identity(transition.cause));
                 changes.push(TransitionBody {
                     id,
-                    segment: (*name).clone(),
+                    segment: (*name).to_owned(),
                     kind,
                     profile_id: profile.to_string(),
                     previous_ids: previous.map(|id| ProfileId(*id).to_string()).collect(),
@@ -195,6 +196,15 @@ impl Segments {
         let number = cursor.groups.get(&PLACE).copied().filter(|number| *number < u64::MAX);
         number.ok_or_else(|| refused("it belongs to /v1/changes".to_owned()))
     }
+}
+
+/// Whether a deleted segment had this name, and the caller may read its exits.
+fn is_retired(context: &ReadContext<'_>, name: &str) -> bool {
+    let experience = context.workspace.experience();
+    let mut retired = experience.row.segments.keys().filter(|key| ExperienceRow::is_retired(key));
+    retired.any(|key| {
+        ExperienceRow::name_in(key) == name && experience.shows(key, context.disclosure())
+    })
 }
 
 fn reason(transition: &Transition) -> Option<TransitionReason> {

@@ -234,7 +234,7 @@ fn is_dropped(
     attempt: Attempt,
 ) -> Result<bool, Error> {
     let (id, is_entry) = (profile_of(change)?, change.kind == TransitionKind::Entered);
-    // A deleted segment sends no exits, and its purpose is unknown.
+    // The purpose of a deleted segment is unknown, so only its exits are sent.
     let Some(segment) = context.workspace.experience().row.segments.get(&change.segment) else {
         return Ok(is_entry);
     };
