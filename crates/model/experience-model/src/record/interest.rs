@@ -65,8 +65,10 @@ impl Definitions {
             Source::Stage => {
                 self.settings.stages.iter().any(|(_, when)| self.reads_message(when, message))
             }
-            // Only identity changes the former, and the latter is among the segments itself.
-            Source::Identifier(_) | Source::Segment(_) => false,
+            // Apart from identity, only the trait of the same name changes it.
+            Source::Identifier(_) => !stated.traits.entries.is_empty(),
+            // It is among the segments itself.
+            Source::Segment(_) => false,
             Source::Seen(_)
             | Source::ActiveDays(_)
             | Source::Channel(..)

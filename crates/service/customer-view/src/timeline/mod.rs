@@ -66,10 +66,17 @@ pub fn latest(
     limit: usize,
     mut add: impl FnMut(&Interaction) -> Result<usize, Error>,
 ) -> Result<Option<PageToken>, Error> {
-    latest_rows(context, disclosed, view, folded, limit, &mut |row| add(&row.interaction))
+    if !disclosed.shows_interactions() {
+        return Ok(None);
+    }
+    let options = TimelineOptions { limit, ..TimelineOptions::default() };
+    let parts = extent(&context.workspace.namespaces, view);
+    Page::new(context, disclosed, &parts, &options, &mut |row| add(&row.interaction))
+        .fill_from_fold(folded)
 }
 
-/// The same with the rows of the interactions.
+/// The same with the rows of the interactions, for an evaluation. Rows that were taken back use
+/// none of its bytes: a record has no entry for them, and must end at the same interaction.
 pub fn latest_rows(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
@@ -84,7 +91,8 @@ pub fn latest_rows(
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
     // The fold has found every part of the profile.
     let parts = extent(&context.workspace.namespaces, view);
-    Page::new(context, disclosed, &parts, &options, add).fill_from_fold(folded)
+    let page = Page::new(context, disclosed, &parts, &options, add);
+    Page { counts_taken_back: false, ..page }.fill_from_fold(folded)
 }
 
 /// Calls `add` with a page of the visible interactions of these parts, and returns the token of the
@@ -127,6 +135,8 @@ struct Page<'a> {
     bytes_kept: usize,
     rows_read: usize,
     bytes_read: usize,
+    /// Whether the bytes of a row that was taken back count towards the limits.
+    counts_taken_back: bool,
 }
 
 impl<'a> Page<'a> {
@@ -147,6 +157,7 @@ impl<'a> Page<'a> {
             bytes_kept: 0,
             rows_read: 0,
             bytes_read: 0,
+            counts_taken_back: true,
         }
     }
 
@@ -231,7 +242,11 @@ impl<'a> Page<'a> {
 
     /// Adds the next row if it belongs to the page. Returns whether the page is full.
     fn push(&mut self, row: &Row) -> Result<bool, Error> {
-        self.bytes_read += row.bytes;
+        if self.counts_taken_back || !row.interaction.is_taken_back() {
+            self.bytes_read += row.bytes;
+        } else {
+            self.context.view.refund(row.bytes as u64);
+        }
         self.rows_read += 1;
         let Self { context, disclosed, parts, options, .. } = *self;
         if matches(disclosed, &row.interaction, options)

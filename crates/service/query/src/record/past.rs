@@ -166,7 +166,12 @@ pub(crate) fn past_with<'a>(
     });
     let workspace = context.workspace;
     let profile = &folded.profile;
-    let identifiers = identifiers.collect();
+    let mut identifiers = Vec::from_iter(identifiers);
+    for stated in stated_contacts(workspace, profile) {
+        if !identifiers.contains(&stated) {
+            identifiers.push(stated);
+        }
+    }
     Ok(Past {
         workspace,
         definitions,
@@ -178,6 +183,17 @@ pub(crate) fn past_with<'a>(
         things: of_things.anchors.iter().map(|anchor| IdentifierId(anchor.0)).collect(),
         joined,
     })
+}
+
+/// The address and the number in the traits of a profile. One that several customers share links
+/// nobody, so it is in no profile's identifiers, but a condition must find all of them by it.
+fn stated_contacts(workspace: &Workspace, profile: &Profile) -> Vec<Identifier> {
+    let contacts = profile.traits().filter(|(name, _)| matches!(*name, "email" | "phone"));
+    let parsed = contacts.filter_map(|(name, entry)| {
+        let (_, spec) = workspace.namespaces.get(name)?;
+        Identifier::parse(spec, entry.value.as_str()?).ok()
+    });
+    parsed.collect()
 }
 
 /// The story of an evaluated customer, if the caller would read the same notable reports.

@@ -256,3 +256,28 @@ async fn an_erased_customer_leaves_no_record() {
     crate::support::until("the end of all records", || rows() == 0).await;
     shop.node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_full_record_ends_where_the_history_does_despite_undone_rows() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = crate::support::config(directory.path(), 2);
+    config.read.bytes_max = 1 << 20;
+    let node = acquaint_node::Node::open(config).await.unwrap();
+    let service = acquaint_node::NodeService::new(node.clone(), caller(&node));
+    let shop = Shop { node, service, cursor: "start".to_owned(), directory };
+    let start = now();
+    let views = |count: i64, days: i64| {
+        let wide = json!({"first": "a".repeat(2_000), "second": "b".repeat(2_000)});
+        let view = |place| event("ada", "Viewed", start - days * DAY + place, wide.clone());
+        Vec::from_iter((0..count).map(view))
+    };
+    shop.send(&views(40, 10)).await;
+    let run = ImportRun::random();
+    let options = IngestOptions { import_run: Some(run), ..IngestOptions::default() };
+    try_ingest(&shop.node, &views(30, 5), &options).await.unwrap();
+    shop.undo_import(run).await;
+    shop.measures().await;
+    shop.send(&views(30, 1)).await;
+    shop.compare_records(Timestamp(start), "after the undo");
+    shop.node.shutdown().await;
+}

@@ -135,3 +135,41 @@ async fn an_invalid_definition_changes_nothing() {
     assert_eq!(shop.service.segments(AT).await.unwrap(), before);
     shop.node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_deleted_segment_gives_each_entry_its_exit() {
+    let mut shop = Shop::new().await;
+    let definition = json!({"when": {"did": "Called"}});
+    shop.put("callers", definition.clone()).await.unwrap();
+    let listed = shop.service.segments(AT).await.unwrap().segments.len();
+    shop.send(&[event("ada", "Called", now(), json!({}))]).await;
+    shop.until_told("entered!").await;
+    let cursor = shop.cursor.clone();
+    shop.service.delete_segment("callers").await.unwrap();
+    shop.until_told("exited!").await;
+    assert_eq!(shop.service.segments(AT).await.unwrap().segments.len(), listed - 1);
+    let query = typed(json!({"segment": "callers", "cursor": cursor}));
+    let exits = shop.service.transitions(&query, AT).await.unwrap().changes;
+    assert_eq!((exits.len(), exits[0].segment.as_str()), (1, "callers"));
+    shop.put("callers", definition).await.unwrap();
+    shop.until_told("entered no_backfill").await;
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shared_address_selects_all_its_customers() {
+    let shop = Shop::new().await;
+    let staff = json!({"identifier": "email", "ends_with": "@shop.example"});
+    shop.put("customers", json!({"when": {"not": staff}})).await.unwrap();
+    shop.send(&[identify("buyer", json!({"email": "kim@post.example"}))]).await;
+    for days in [9, 5, 1] {
+        let logins = ["qa-1", "qa-2"].map(|user| {
+            let mut message = identify(user, json!({"email": "Pat@shop.example"}));
+            message["timestamp"] = Timestamp(now() - days * 24 * HOUR).to_string().into();
+            message
+        });
+        shop.send(&logins).await;
+    }
+    assert_eq!(shop.members("customers").await, [shop.id("buyer").await].into());
+    shop.node.shutdown().await;
+}
