@@ -7,7 +7,7 @@ from intervals import adjusted_wald, poisson, student, wilson
 PERCENT = "ratio(100 * sum(num), sum(den), 10)"
 COUNT = "count(*)"
 SUM = "sum(num)"
-MEDIAN, P90 = "quantile_disc(num, 0.5)", "quantile_disc(num, 0.9)"
+MEDIAN, P90 = "quantile_cont(num, 0.5)", "quantile_cont(num, 0.9)"
 
 
 def mean(steps: int) -> str:

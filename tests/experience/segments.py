@@ -40,7 +40,7 @@ CONDITIONS: list[tuple[Json, str]] = [
     ({"trait": "renews", "within_last": "200h"}, f"clock() - {RENEWS} BETWEEN 0 AND hrs(200)"),
     (
         {"trait": "renews", "after": "2024-03-01", "before": "2024-03-20"},
-        f"{RENEWS} > ms('2024-03-01') AND {RENEWS} < ms('2024-03-20')",
+        f"{RENEWS} >= ms('2024-03-01') AND {RENEWS} < ms('2024-03-20')",
     ),
     ({"preference": "size", "is": "M"}, of("Preference%", "arg_max(x->>'value', t) = 'M'")),
     (
@@ -60,7 +60,12 @@ CONDITIONS: list[tuple[Json, str]] = [
     ),
     (
         {"did": ORDER, "sum": "revenue", "at_least": 250.5, "between": ["90d", "30d"]},
-        orders("sum(amount) >= 250.5", "ago(t) BETWEEN 30 AND 89"),
+        orders(
+            "sum(amount) >= 250.5",
+            """ago(t) BETWEEN 30 AND 89 AND p || currency IN (
+                SELECT p || currency FROM orders WHERE ago(t) BETWEEN 30 AND 89 GROUP BY p, currency
+                QUALIFY row_number() OVER (PARTITION BY p ORDER BY count(*) DESC, currency) = 1)""",
+        ),
     ),
     (
         {"did": "page", "where": {"name": "Home", "load_ms": {"more_than": 3_000}}},

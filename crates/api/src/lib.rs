@@ -39,6 +39,7 @@ mod error_code;
 pub mod experience;
 #[cfg(test)]
 mod fuzz;
+mod kept_orders;
 pub mod keys;
 mod lifecycle;
 pub mod limits;
@@ -59,6 +60,7 @@ pub mod tracking;
 
 pub use cluster::warning::WarningBody;
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
+pub use kept_orders::{KeptKey, KeptOrder, KeptOrders};
 pub use lifecycle::{erasure, imports, retention, scrub};
 pub use page_token::PageToken;
 pub use position::Position;

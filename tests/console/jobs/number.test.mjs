@@ -40,7 +40,7 @@ test("a service lead understands a number", async () => {
   await press(page, "Show");
   await see(page, "this period has no orders. The first is from");
   await follow(page, "Show the nearest period");
-  await see(page, "1 Mar 2011 to 31 Mar 2011 (UTC), compared with 29 Jan 2011 to 28 Feb 2011");
+  await see(page, "1 Mar 2011 to 31 Mar 2011 (UTC), compared with 1 Feb 2011 to 28 Feb 2011");
 
   const [nps, revenue] = ["Net Promoter Score", "Revenue"].map((name) => card(page, name));
   for (const text of ["1,500.00 CHF", "up 50 % from 1,000.00 CHF"]) await see(revenue, text);

@@ -118,7 +118,7 @@ pub struct MeasureBody {
     /// The 95 % confidence interval of a rate or a score.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<IntervalBody>,
-    /// The same measure in the equally long period before, if the period has a first day.
+    /// The same measure in as many months or days before, if the period has a first day.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<PreviousBody>,
     /// The time zone of the days, such as `UTC` or `Europe/Berlin`.

@@ -195,7 +195,7 @@ pub struct ProfileBody {
     /// The ids of the profiles that only a page connects with the address in the key.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub claimed_by: Vec<String>,
-    /// With the story, the time zone of the workspace, unless it is UTC.
+    /// The time zone of the workspace, unless it is UTC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
     /// The first instant at which time alone can change the response, RFC 3339. Preferences have

@@ -10,8 +10,7 @@ const KIND: u8 = b's';
 
 /// The position after the last customer of a page. Clients see an opaque text.
 ///
-/// The position is a score and a part of a profile id. New customers therefore neither repeat nor
-/// skip others.
+/// The position is a sort key and a part of a profile id, in the order that the first page had.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SearchPage {
     /// The [`digest`](crate::PageToken::digest) of the query and the order.
@@ -24,11 +23,13 @@ pub struct SearchPage {
     pub key: u64,
     /// The order among customers with the same sort key.
     pub tie: u64,
+    /// The name of the [kept order](crate::KeptOrders).
+    pub order: u64,
 }
 
 impl fmt::Display for SearchPage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut seal = Seal::new(KIND, 29);
+        let mut seal = Seal::new(KIND, 37);
         seal.put(&self.query.to_be_bytes());
         seal.put(&[match self.matching {
             Matching::Exact => 0,
@@ -38,6 +39,7 @@ impl fmt::Display for SearchPage {
         seal.put(&self.time.to_be_bytes());
         seal.put(&self.key.to_be_bytes());
         seal.put(&self.tie.to_be_bytes());
+        seal.put(&self.order.to_be_bytes());
         f.write_str(&seal.text())
     }
 }
@@ -58,8 +60,9 @@ impl FromStr for SearchPage {
         let time = i64::from_be_bytes(reader.take()?);
         let key = u64::from_be_bytes(reader.take()?);
         let tie = u64::from_be_bytes(reader.take()?);
+        let order = u64::from_be_bytes(reader.take()?);
         reader.finish()?;
-        Ok(Self { query, matching, time, key, tie })
+        Ok(Self { query, matching, time, key, tie, order })
     }
 }
 
@@ -74,7 +77,7 @@ mod tests {
     #[test]
     fn a_token_is_parsed_and_is_no_other_token() {
         for matching in [Matching::Exact, Matching::Similar, Matching::Partial] {
-            let page = SearchPage { query: 5, matching, time: -1, key: u64::MAX, tie: 7 };
+            let page = SearchPage { query: 5, matching, time: -1, key: u64::MAX, tie: 7, order: 3 };
             let text = page.to_string();
             assert_eq!(text.parse::<SearchPage>().unwrap(), page);
             assert_eq!(text.parse::<crate::PageToken>(), Err(TokenError::OtherKind));

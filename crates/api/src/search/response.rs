@@ -33,6 +33,9 @@ pub struct SearchBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub next: Option<SearchPage>,
+    /// The time zone of the workspace, unless it is UTC.
+    #[serde(default, rename = "timeZone", skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
 }
 
 /// How closely customers match the words of a query.

@@ -63,7 +63,7 @@ macro_rules! page {
             #[serde(default, skip_serializing_if = "Option::is_none")]
             #[schema(value_type = TallyBody, required = false)]
             pub tally: Option<TallyBody>,
-            /// With `tally`, the time zone of the workspace, unless it is UTC.
+            /// The time zone of the workspace, unless it is UTC.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub time_zone: Option<String>,
         }

@@ -61,6 +61,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         terminal::print_json(&found)?;
         return Ok(Exit::Success);
     }
+    terminal::show_times_in(found.time_zone.as_deref());
     terminal::print(&fitted(&profile_text(&found)))?;
     terminal::note_claims(&found.claims);
     for id in &found.claimed_by {

@@ -4,7 +4,7 @@ use acquaint_api::cluster::Consistency;
 use acquaint_api::story::{MatterKind, StoryQuery};
 use acquaint_api::{PageToken, ReadOptions};
 use acquaint_client::{Client, ClientError};
-use acquaint_context::{Outline, StoryPage, closing_statement};
+use acquaint_context::{Calendar, Outline, StoryPage, closing_statement};
 use anyhow::{bail, ensure};
 use clap::Args;
 use serde::Serialize;
@@ -126,8 +126,10 @@ async fn list<T: Outline + Serialize, P: Into<StoryPage<T>>>(
     };
     let last = loop {
         let page: StoryPage<T> = read(&client, &key, &query).await?.into();
+        let calendar = &Calendar::new(jiff::Timestamp::now(), page.time_zone.as_deref());
         for entry in &page.entries {
-            let text = if json { serde_json::to_string(entry)? } else { entry.outline() };
+            let text =
+                if json { serde_json::to_string(entry)? } else { entry.outline_in(calendar) };
             print(&format!("{text}\n"))?;
         }
         query.page = page.next.filter(|_| all);

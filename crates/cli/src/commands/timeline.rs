@@ -2,7 +2,7 @@
 
 use acquaint_api::TimelineQuery;
 use acquaint_api::profiles::TimelinePage;
-use acquaint_context::{Calendar, hits_text};
+use acquaint_context::hits_text;
 use clap::Args;
 
 use crate::connect::{self, Connection, ReadArguments};
@@ -66,6 +66,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let mut shown = false;
     loop {
         let page = client.timeline(&arguments.key, &query).await?;
+        terminal::show_times_in(page.time_zone.as_deref());
         shown |= !page.interactions.is_empty();
         match arguments.query {
             Some(_) => print_hits(&page, arguments.json)?,
@@ -120,7 +121,8 @@ fn print_hits(page: &TimelinePage, as_json: bool) -> anyhow::Result<()> {
     }
     let changes = page.changes.iter().filter(|change| change.before.is_some());
     terminal::print(
-        &(hits_text(&page.hits, &Calendar::utc()) + &String::from_iter(changes.map(change_line))),
+        &(hits_text(&page.hits, &terminal::calendar())
+            + &String::from_iter(changes.map(change_line))),
     )?;
     Ok(())
 }

@@ -24,5 +24,5 @@ pub(crate) use shell::{program, quoted};
 pub(crate) use stdout::{print, print_json, restrict, restrict_output};
 pub(crate) use table::table;
 pub(crate) use text::{error_chain, padded, printable, wrapped};
-pub(crate) use values::minute;
+pub(crate) use values::{calendar, minute, show_times_in};
 pub(crate) use width::fitted;

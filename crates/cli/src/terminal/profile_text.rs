@@ -16,7 +16,7 @@ use serde_json::Value;
 use super::account_text::add_accounts;
 use super::interaction_text::interaction_text;
 use super::text::{padded, printable, truncated};
-use super::values::{VALUE_WIDTH_MAX, day, minute, minute_without_zone, plain};
+use super::values::{VALUE_WIDTH_MAX, calendar, day, minute, minute_without_zone, plain};
 use super::{counted, grouped};
 
 const LABEL_WIDTH: usize = 13;
@@ -262,10 +262,11 @@ impl ProfileText {
     }
 
     fn story(&mut self, story: &StoryBody) {
-        let mut text: String = story.matters.iter().map(Outline::outline).collect();
-        text.extend(story.orders.iter().map(Outline::outline));
-        text.extend(story.conversations.iter().map(Outline::outline));
-        text.extend(story.events.iter().map(Outline::outline));
+        let calendar = &calendar();
+        let mut text: String = story.matters.iter().map(|one| one.outline_in(calendar)).collect();
+        text.extend(story.orders.iter().map(|one| one.outline_in(calendar)));
+        text.extend(story.conversations.iter().map(|one| one.outline_in(calendar)));
+        text.extend(story.events.iter().map(|one| one.outline_in(calendar)));
         text.extend(story.more.iter().map(|(part, count)| format!("further {part}: {count}\n")));
         text.extend(story.truncated.then_some("older messages are left out"));
         for (index, line) in text.lines().enumerate() {

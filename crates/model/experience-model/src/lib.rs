@@ -30,6 +30,7 @@ mod stock;
 mod work;
 mod zone;
 
+pub use acquaint_profile::Zone;
 pub use acquaint_story::Thread;
 pub use condition::{ComputedTrait, Condition, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
@@ -49,4 +50,3 @@ pub use record::{Arrival, Basis, Entry, PageError};
 pub use settings::Settings;
 pub use stock::{Stock, stock};
 pub use work::WORK_MAX;
-pub use zone::Zone;

@@ -1,9 +1,9 @@
 //! Lengths of windows.
 
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Timestamp, Zone};
 
 use crate::invalid::{Cursor, Invalid};
-use crate::zone::{DAY_MS, HOUR_MS, Zone};
+use crate::zone::{DAY_MS, HOUR_MS};
 
 /// The longest window.
 const DAYS_MAX: i64 = 36_500;

@@ -244,3 +244,37 @@ fn an_unpaid_order_ends_its_cart_and_its_invoice_keeps_its_name() {
         true,
     );
 }
+
+#[test]
+fn a_period_has_its_start_and_not_its_end() {
+    let did = "Order Completed";
+    let day = json!({"did": did, "after": "2024-02-28", "before": "2024-02-29"});
+    for (time, expected) in [(TODAY - DAY - 1, false), (TODAY - DAY, true), (TODAY, false)] {
+        check(&[order(time, 10)], day.clone(), expected);
+    }
+    let sent = [message(NOW, "identify", json!({"renews": "2024-03-01"}))];
+    check(&sent, json!({"trait": "renews", "after": "2024-03-01"}), true);
+    check(&sent, json!({"trait": "renews", "before": "2024-03-01"}), false);
+}
+
+#[test]
+fn a_promise_is_overdue_after_its_day_in_the_workspace() {
+    let sent = [message(NOW - 9 * DAY, "Promise Made", json!({"due_at": "2024-02-29"}))];
+    let overdue = condition(&json!({"measure": "overdue_promises", "at_least": 1}));
+    with_customer(&sent, &in_zone("Pacific/Kiritimati").with("tested", overdue), |one| {
+        let end = TODAY + 10 * HOUR;
+        let results = [end - 1, end].map(|at| one.at(Timestamp(at)).is_member("tested"));
+        assert_eq!(results, [false, true]);
+    });
+}
+
+#[test]
+fn a_sum_of_orders_has_one_currency() {
+    let in_yen = json!({"order_id": "y", "total": 9_000, "currency": "JPY"});
+    let sent = [order(NOW - 2, 10), order(NOW - 1, 20), message(NOW, "Order Completed", in_yen)];
+    let mut sum = json!({"did": "Order Completed", "sum": "revenue", "is": 30});
+    check(&sent, sum.clone(), true);
+    sum["where"] = json!({"currency": "JPY"});
+    sum["is"] = json!(9_000);
+    check(&sent, sum, true);
+}

@@ -86,7 +86,7 @@ fn a_ticket_and_its_chat_are_one_case() {
         (4, [case("bob", 2 * HOUR + 1), vec![again(NOW - DAY)]].concat()),
     ]);
     let values = ["first_response", "first_response.p90", "within_2h", "resolution", "fcr"];
-    let expected = ["7200.001 of 20", "90000 of 20", "30 of 20", "86400 of 10", "60 of 10"];
+    let expected = ["48600.001 of 20", "90000 of 20", "30 of 20", "86400 of 10", "60 of 10"];
     assert_eq!(values.map(|name| total(&all, name)), expected);
     assert_eq!(groups(&all, "within_2h", By::Agent), ["ann 100"]);
     assert_eq!(
@@ -227,11 +227,40 @@ fn percentiles_are_close_at_any_length() {
             (1, vec![event(NOW - n * n * unit, "Ticket Opened"), event(NOW, "Ticket Solved")])
         }));
         for (name, n) in [("resolution", 50), ("resolution.p90", 90)] {
-            let (found, exact) =
-                (ask(&all, ever(name)).total.value.unwrap().0, i128::from(n * n * unit));
+            let found = ask(&all, ever(name)).total.value.unwrap().0;
+            // Both lie between the duration of a case and that of the next.
+            let exact = i128::from((100 * n * n + (100 - n) * (2 * n + 1)) * unit) / 100;
             assert!((exact * 1_000..exact * 1_016).contains(&found), "{name}: {found}");
         }
     }
+}
+
+#[test]
+fn a_median_is_that_of_a_spreadsheet() {
+    let all = population([10, 20, 100, 180].map(|minutes| {
+        (1, vec![event(NOW - minutes * 60_000, "Ticket Opened"), event(NOW, "Ticket Solved")])
+    }));
+    let values = ["resolution", "resolution.p90"].map(|name| total(&all, name));
+    assert_eq!(values, ["3600 of 4", "9360 of 4"]);
+}
+
+#[test]
+fn whole_months_follow_whole_months() {
+    let day = |text: &str| Timestamp::parse_rfc3339(&format!("{text}T00:00:00Z")).unwrap().day();
+    for (from, to, is_dated, expected) in [
+        ("2023-12-01", "2023-12-31", true, "2023-11-01 2023-11-30"),
+        ("2024-03-01", "2024-03-31", true, "2024-02-01 2024-02-29"),
+        ("2023-11-01", "2024-01-31", true, "2023-08-01 2023-10-31"),
+        ("2023-12-01", "2023-12-30", true, "2023-11-01 2023-11-30"),
+        ("2023-11-01", "2023-11-30", false, "2023-10-02 2023-10-31"),
+    ] {
+        let asked = Question { from: day(from), to: day(to), is_dated, ..ever("orders") };
+        let before = asked.previous().unwrap();
+        assert_eq!(format!("{} {}", before.from, before.to), expected);
+    }
+    let all = population([(1, vec![event(day("2024-01-01").start().0, "Product Viewed")])]);
+    let february = Question { from: day("2024-02-01"), is_dated: true, ..ever("churn") };
+    assert_eq!(ask(&all, february).total.n, 1);
 }
 
 #[test]

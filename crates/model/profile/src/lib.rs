@@ -68,5 +68,5 @@ pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
 pub use profile::{Profile, fold};
 pub use rollup::{Orders, Rollup};
 pub use settlement::{Doubt, OrderMessage, OrderRules, Refund, Settlement};
-pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value};
+pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value, Zone};
 pub use workspace::{Region, WorkspaceId, WorkspaceSecret};

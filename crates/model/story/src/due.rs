@@ -4,7 +4,7 @@ use std::fmt;
 
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::rollup::FactNotTaken;
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::{Day, Timestamp, Zone};
 use serde::{Deserialize, Serialize};
 
 /// Properties with a due time, best first.
@@ -13,7 +13,7 @@ pub(crate) const DUE: &[&str] = &["due_at", "due", "due_date", "due_by", "deadli
 /// A due time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Due {
-    /// The end of a UTC day.
+    /// The end of a day of the workspace.
     Day(Day),
     /// A moment.
     Time(Timestamp),
@@ -38,9 +38,9 @@ impl Due {
     }
 
     /// The first moment at which the matter is overdue.
-    pub fn end(self) -> Timestamp {
+    pub fn end(self, zone: &Zone) -> Timestamp {
         match self {
-            Self::Day(day) => Day(day.0 + 1).start(),
+            Self::Day(day) => zone.start(Day(day.0 + 1)),
             Self::Time(time) => time,
         }
     }

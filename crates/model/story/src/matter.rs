@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Side};
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, MessageId, Timestamp};
+use acquaint_profile::{Channel, MessageId, Timestamp, Zone};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
@@ -143,8 +143,8 @@ impl Matter {
     }
 
     /// Whether it is open and past its due time.
-    pub fn is_overdue(&self, at: Timestamp) -> bool {
-        self.is_open() && self.due.is_some_and(|due| due.end() <= at)
+    pub fn is_overdue(&self, at: Timestamp, zone: &Zone) -> bool {
+        self.is_open() && self.due.is_some_and(|due| due.end(zone) <= at)
     }
 
     /// The id of the matter of a step. Without one, the step means the only matter that fits: by

@@ -38,8 +38,9 @@ fn a_made_id_never_changes() {
 
 #[test]
 fn a_due_time_is_parsed_or_refused() {
+    let zone = &acquaint_profile::Zone::named("Pacific/Kiritimati").unwrap();
     for (due, end) in [
-        (r#""2026-01-31""#, Some("2026-02-01T00:00:00Z")),
+        (r#""2026-01-31""#, Some("2026-02-01T00:00:00+14:00")),
         (r#""2026-01-31T12:00:00+01:00""#, Some("2026-01-31T11:00:00Z")),
         (r#""2026-01-31T12:00:00""#, None),
         (r#""2026-02-30""#, None),
@@ -49,11 +50,12 @@ fn a_due_time_is_parsed_or_refused() {
         let sent = script(&format!("desk: Promise Made {{\"dueAt\": {due}}}"));
         let read = Due::of(&Reading::of(&sent[0], &Aliases::default()));
         let end = end.map(|end| Timestamp::parse_rfc3339(end).unwrap());
-        assert_eq!(read.ok().map(|due| due.unwrap().end()), end, "{due}");
+        assert_eq!(read.ok().map(|due| due.unwrap().end(zone)), end, "{due}");
         let matter = story(&sent, DEFAULT).matters.remove(0);
         match end {
             Some(end) => {
-                assert!(matter.is_overdue(end) && !matter.is_overdue(Timestamp(end.0 - 1)))
+                assert!(matter.is_overdue(end, zone));
+                assert!(!matter.is_overdue(Timestamp(end.0 - 1), zone));
             }
             None => assert_eq!(matter.details["due_at"], due.trim_matches('"')),
         }

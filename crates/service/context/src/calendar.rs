@@ -40,12 +40,12 @@ impl Calendar {
     }
 
     /// The same with its zone, such as `2026-01-31 13:00 CET`.
-    pub(crate) fn clock(&self, time: &str) -> String {
+    pub fn clock(&self, time: &str) -> String {
         self.written(time, "%Y-%m-%d %H:%M %Z")
     }
 
     /// The day of a time, such as `2026-01-31`.
-    pub(crate) fn day(&self, time: &str) -> String {
+    pub fn day(&self, time: &str) -> String {
         self.written(time, "%Y-%m-%d")
     }
 

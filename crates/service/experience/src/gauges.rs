@@ -70,7 +70,11 @@ impl Segments {
             if let Some((name, _)) =
                 workspace.experience().row.segments.iter().find(|(_, row)| row.id == one.segment)
             {
-                let labels = [workspace.name.as_str(), ExperienceRow::name_in(name), kind_and_cause(one).0.as_str()];
+                let labels = [
+                    workspace.name.as_str(),
+                    ExperienceRow::name_in(name),
+                    kind_and_cause(one).0.as_str(),
+                ];
                 self.gauges.transitions.with_label_values(&labels).inc();
             }
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
-use acquaint_api::ErrorCode;
+use acquaint_api::{ErrorCode, KeptOrders};
 use acquaint_audit::Audit;
 use acquaint_customer_view::Reads;
 use acquaint_error::Error;
@@ -62,6 +62,8 @@ pub(crate) struct Results {
     pub(crate) has_short_turns: AtomicBool,
     /// Held while this node changes definitions.
     pub(crate) defining: tokio::sync::Mutex<()>,
+    /// The orders of rankings with further pages.
+    pub(crate) orders: KeptOrders,
 }
 
 /// The progress after the last step.

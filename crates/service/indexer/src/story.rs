@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 use acquaint_customer_view::{Depth, Folded, ReadContext};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::Value;
 use acquaint_profile::reading::{Aliases, Reading, Role, WORDS, plain_name, readable};
+use acquaint_profile::{Value, Zone};
 use acquaint_search::{Named, ProfileDocument, Reference};
-use acquaint_story::{Matter, Report, Story};
+use acquaint_story::{Due, Matter, Report, Story};
 
 use crate::visibility::text_origin;
 
@@ -148,11 +148,14 @@ fn reference_kind(property: &str) -> Option<&str> {
     is_quoted.then_some(if thing == "tracking" { "parcel" } else { thing })
 }
 
-/// The kinds of open matters, each with its earliest due time.
+/// The kinds of open matters, each with its earliest due day and its earliest due time. Which of
+/// the two comes first can depend on the time zone, which the index does not know.
 fn open(mut matters: Vec<Matter>) -> Vec<Named> {
     matters.retain(Matter::is_open);
-    matters.sort_by_key(|matter| (matter.kind, matter.due.map_or(i64::MAX, |due| due.end().0)));
-    matters.dedup_by_key(|matter| matter.kind);
+    let end = |matter: &Matter| matter.due.map_or(i64::MAX, |due| due.end(&Zone::default()).0);
+    matters.sort_by_key(|matter| (matter.kind, end(matter)));
+    let mut known = BTreeSet::new();
+    matters.retain(|one| known.insert((one.kind, matches!(one.due, Some(Due::Day(_))))));
     let due = |matter: &Matter| {
         matter.due.map_or_else(|| "no due time".to_owned(), |due| due.to_string())
     };

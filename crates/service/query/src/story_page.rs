@@ -14,12 +14,12 @@ use acquaint_customer_view::{
     Depth, ReadContext, TimelineOptions, Told, check_page, page_size, profile_id, time, unwritten,
 };
 use acquaint_error::Error;
-use acquaint_profile::Timestamp;
 use acquaint_profile::reading::Shelf;
+use acquaint_profile::{Timestamp, Zone};
 use acquaint_story::{Conversation, Matter, Order};
 use bytes::Bytes;
 
-use crate::render::time_zone::time_zone;
+use crate::render::time_zone::{time_zone, zone};
 use crate::tally::{CONVERSATION, Tally};
 use crate::{Query, render};
 
@@ -110,7 +110,7 @@ impl Request {
         let (withheld, mut tally) = (disclosed.withheld(|_| false, true), Tally::default());
         let own_messages_only = context.is_own_only(&view);
         let claims = context.claim_ids(&view);
-        let time_zone = time_zone(context).filter(|_| self.query.tally).map(str::to_owned);
+        let time_zone = time_zone(context).map(str::to_owned);
         let json = match self.part {
             StoryPart::Orders => {
                 let (orders, total, next) =
@@ -132,7 +132,7 @@ impl Request {
             }
             StoryPart::Matters => {
                 let at = now();
-                let wanted = |one| self.matter(one, &disclosed, at, &mut tally);
+                let wanted = |one| self.matter(one, &disclosed, at, zone(context), &mut tally);
                 let (matters, total, next) = self.page(story.matters, wanted);
                 let page = MattersPage {
                     id,
@@ -188,11 +188,12 @@ impl Request {
         matter: Matter,
         disclosed: &Disclosed<'_>,
         at: Timestamp,
+        zone: &Zone,
         tally: &mut Tally,
     ) -> Option<(Place, MatterBody)> {
         let (place, begun) =
             ((!matter.is_open(), matter.updated), matter.opened.unwrap_or(matter.updated));
-        let body = render::story::matter(matter, disclosed, at);
+        let body = render::story::matter(matter, disclosed, at, zone);
         let states = [body.state.as_str(), if body.overdue { "overdue" } else { "" }];
         self.wants(begun, Some(&body.id), &states).then(|| {
             tally.add(body.kind.as_str());

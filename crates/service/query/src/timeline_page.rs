@@ -59,6 +59,7 @@ impl PageJson {
             pending: view.pending,
             own_messages_only: context.is_own_only(view),
             claims: context.claim_ids(view),
+            time_zone: crate::render::time_zone::time_zone(context).map(str::to_owned),
             ..Self::default()
         }
     }

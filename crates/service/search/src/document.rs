@@ -122,7 +122,8 @@ pub struct ProfileDocument {
     /// The latest scores by their names, such as `nps`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub scores: Vec<Named>,
-    /// The kinds of open matters, each with its earliest due time or a text for none.
+    /// The kinds of open matters, each with its earliest due day, and its earliest due time or a
+    /// text for none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub open: Vec<Named>,
     /// The names of events.

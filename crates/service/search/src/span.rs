@@ -1,8 +1,10 @@
 //! Numbers and times in queries and traits.
 
+use acquaint_profile::{Timestamp, Zone};
+use jiff::ToSpan;
 use jiff::civil::Date;
-use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan};
+
+use crate::field::SEPARATOR;
 
 /// A number, or the milliseconds of a period: a date is all moments of its day.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -24,7 +26,7 @@ impl Span {
     }
 
     /// The period in a text: a year, a month, a day, or a moment (RFC 3339).
-    pub(crate) fn time(text: &str) -> Option<Self> {
+    pub(crate) fn time(text: &str, zone: &Zone) -> Option<Self> {
         let text = text.trim();
         let (first, next) = match text.len() {
             4 => {
@@ -40,17 +42,25 @@ impl Span {
                 (day, day.tomorrow().ok()?)
             }
             _ => {
-                let moment: Timestamp = text.parse().ok()?;
-                let moment = moment.as_millisecond() as f64;
+                let moment = moment(text)? as f64;
                 return Some(Self { first: moment, last: moment });
             }
         };
-        Some(Self { first: start(first)?, last: start(next)? - 1.0 })
+        let start = |day| zone.start_of_date(day).0 as f64;
+        Some(Self { first: start(first), last: start(next) - 1.0 })
     }
 
     /// The number, day or moment in the value of a trait. A year or a month is not a time there.
-    pub(crate) fn of_trait(text: &str) -> Option<Self> {
-        Self::number(text).or_else(|| (text.trim().len() >= 10).then(|| Self::time(text)).flatten())
+    pub(crate) fn of_trait(text: &str, zone: &Zone) -> Option<Self> {
+        let time = || (text.trim().len() >= 10).then(|| Self::time(text, zone)).flatten();
+        Self::number(text).or_else(time)
+    }
+
+    /// The same as a bound for stored days: a moment is what the clocks of the zone show.
+    pub(crate) fn on_the_clock(text: &str, zone: &Zone) -> Option<Self> {
+        let Some(moment) = moment(text) else { return Self::of_trait(text, &Zone::default()) };
+        let shown = zone.on_the_clock(Timestamp(moment)).0 as f64;
+        Some(Self { first: shown, last: shown })
     }
 }
 
@@ -58,10 +68,22 @@ fn date(text: &str) -> Option<Date> {
     text.parse().ok()
 }
 
-/// The first millisecond of a day in UTC.
-fn start(day: Date) -> Option<f64> {
-    let start = day.to_zoned_datetime(TimeZone::UTC).ok()?;
-    Some(start.timestamp().as_millisecond() as f64)
+/// The milliseconds of a time of RFC 3339.
+fn moment(text: &str) -> Option<i64> {
+    text.trim().parse().ok().map(jiff::Timestamp::as_millisecond)
+}
+
+/// The start of the terms with the numbers of a name, or with its moments. Days are among the
+/// numbers: unlike a moment, a day is on the same date in every zone, so the index needs none.
+pub(crate) fn term_start(name: &str, are_moments: bool) -> String {
+    format!("{name}{}{SEPARATOR}", if are_moments { "#time" } else { "" })
+}
+
+/// The term of a number, a day or a moment under a name.
+pub(crate) fn number_term(name: &str, value: &str) -> Option<String> {
+    let span = Span::of_trait(value, &Zone::default())?;
+    let is_moment = Span::number(value).is_none() && moment(value).is_some();
+    Some(term_start(name, is_moment) + &sortable(span.first))
 }
 
 /// A number as text whose order is that of the numbers.
@@ -88,7 +110,7 @@ mod tests {
             ("tomorrow", None),
             ("", None),
         ] {
-            let span = Span::time(text).map(|span| (span.first, span.last));
+            let span = Span::time(text, &Zone::default()).map(|span| (span.first, span.last));
             assert_eq!(span, expected, "{text}");
         }
     }
@@ -107,8 +129,9 @@ mod tests {
         for text in ["", "inf", "NaN", "x1", "1 2", "--1", "1e999"] {
             assert_eq!(Span::number(text), None, "{text}");
         }
-        assert_eq!(Span::of_trait("1990").map(|span| span.first), Some(1990.0));
-        assert_eq!(Span::of_trait("1970-01-01").map(|span| span.first), Some(0.0));
-        assert_eq!(Span::of_trait("2020-01"), None);
+        let utc = &Zone::default();
+        assert_eq!(Span::of_trait("1990", utc).map(|span| span.first), Some(1990.0));
+        assert_eq!(Span::of_trait("1970-01-01", utc).map(|span| span.first), Some(0.0));
+        assert_eq!(Span::of_trait("2020-01", utc), None);
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Timestamp, Zone};
 
 use crate::{Field, Measure, Period};
 
@@ -21,6 +21,7 @@ pub struct Visibility {
     measures: BTreeSet<Measure>,
     consent: Option<(String, Timestamp)>,
     at: Timestamp,
+    zone: Zone,
 }
 
 impl Visibility {
@@ -39,6 +40,7 @@ impl Visibility {
             measures: measures.into_iter().collect(),
             consent: None,
             at: Period::ALWAYS.from,
+            zone: Zone::default(),
         }
     }
 
@@ -46,6 +48,12 @@ impl Visibility {
     #[must_use]
     pub fn at(self, at: Timestamp) -> Self {
         Self { at, ..self }
+    }
+
+    /// Reads the days of a query in a time zone. Without one, they are those of UTC.
+    #[must_use]
+    pub fn in_zone(self, zone: Zone) -> Self {
+        Self { zone, ..self }
     }
 
     /// Shows only customers who have granted this consent, unless it has expired at `now`.
@@ -66,6 +74,10 @@ impl Visibility {
         self.measures.contains(&measure)
     }
 
+    pub(crate) fn zone(&self) -> &Zone {
+        &self.zone
+    }
+
     pub(crate) fn consent(&self) -> Option<&(String, Timestamp)> {
         self.consent.as_ref()
     }
@@ -73,11 +85,12 @@ impl Visibility {
 
 impl fmt::Debug for Visibility {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { sees: _, measures, consent, at } = self;
+        let Self { sees: _, measures, consent, at, zone } = self;
         f.debug_struct("Visibility")
             .field("measures", measures)
             .field("consent", consent)
             .field("at", at)
+            .field("zone", &zone.name())
             .finish_non_exhaustive()
     }
 }

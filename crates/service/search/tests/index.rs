@@ -398,3 +398,71 @@ fn a_replaced_document_stays_deleted_after_restarts_and_merges() {
         assert_eq!(index.size().profiles, 150, "after the change of profile {number}");
     }
 }
+
+#[test]
+fn pages_leave_nobody_out_while_customers_visit() {
+    const NOW: Timestamp = Timestamp(86_400_000 * 300);
+    for is_restarted in [false, true] {
+        let directory = tempfile::tempdir().unwrap();
+        let mut index = open(directory.path());
+        index.begin_build(Vec::new()).unwrap();
+        let all = (1..=9).map(|number| document(number, "Anna"));
+        index.finish_build(update(all.collect(), b"built")).unwrap();
+        let mut request =
+            SearchRequest { query: "anna".to_owned(), limit: Some(2), ..SearchRequest::default() };
+        request.sort = Some("last_seen".to_owned());
+        let mut read = Vec::new();
+        // The last ones are still unread at their visits, and the first ones are not.
+        for visitor in [1, 9, 2, 8, 3, 7, 4, 6] {
+            let names = NameRules::standard();
+            let page = index.search(WORKSPACE, Visibility::everything(), names, &request, NOW);
+            let page = page.unwrap();
+            read.extend(page.customers.into_iter().map(|customer| customer.id));
+            let Some(next) = page.next else { break };
+            request.page = Some(next.to_string());
+            let mut visited = document(visitor, "Anna");
+            visited.last_seen = Some(Timestamp(NOW.0 + i64::from(visitor)));
+            index.update(update(vec![visited], b"visited")).unwrap();
+            if is_restarted && visitor == 1 {
+                drop(index);
+                index = open(directory.path());
+            }
+        }
+        let expected = Vec::from_iter((1..=9).rev().map(|number| id(number).to_string()));
+        match is_restarted {
+            true => assert!(expected.iter().all(|id| read.contains(id)), "{read:?}"),
+            false => assert_eq!(read, expected),
+        }
+    }
+}
+
+#[test]
+fn days_are_those_of_the_workspace() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    // In the workspace it is 1 March, 01:00.
+    let now = Timestamp::parse_rfc3339("2026-02-28T11:00:00Z").unwrap();
+    let mut anna = document(1, "Anna");
+    anna.last_seen = Some(now);
+    anna.traits.extend([Named::new("joined", now.to_string()), Named::new("born", "1990-03-01")]);
+    anna.open = vec![Named::new("promise", "2026-02-28"), Named::new("ticket", "2026-03-01")];
+    index.begin_build(Vec::new()).unwrap();
+    index.finish_build(update(vec![anna], b"built")).unwrap();
+    for (query, expected) in [
+        ("last_seen:2026-03", 1),
+        ("last_seen:2026-02-28", 0),
+        ("joined:>=2026-03-01", 1),
+        ("joined:<2026-03-01", 0),
+        ("born:1990-03-01..1990-03-01", 1),
+        ("born:<1990-03-01", 0),
+        ("overdue:promise", 1),
+        ("overdue:ticket", 0),
+        ("open:ticket", 1),
+    ] {
+        let zone = acquaint_profile::Zone::named("Pacific/Kiritimati").unwrap();
+        let request = SearchRequest { query: query.to_owned(), ..SearchRequest::default() };
+        let visibility = Visibility::everything().in_zone(zone);
+        let found = index.search(WORKSPACE, visibility, NameRules::standard(), &request, now);
+        assert_eq!(found.unwrap().total, expected, "{query}");
+    }
+}

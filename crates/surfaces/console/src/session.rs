@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_api::Service;
+use acquaint_profile::Zone;
 
 /// The result of a valid login, for one request.
 pub struct Session {
@@ -19,6 +20,8 @@ pub struct Viewer {
     pub name: String,
     /// The number of its workspace.
     pub workspace: u32,
+    /// The time zone of its workspace.
+    pub zone: Zone,
     /// The names of its scopes, with those that they include.
     pub scopes: Vec<&'static str>,
     /// The purpose of all reads.

@@ -10,6 +10,7 @@ use crate::layout::{Page, document};
 use crate::pages::computed::Saved;
 use crate::request::{Cost, Fields, Login, Route, origin};
 use crate::response::{self, Response};
+use crate::view::in_zone;
 use crate::view::terms::explanation_text;
 use crate::{ROOT, Session, Viewer, pages};
 
@@ -65,6 +66,11 @@ impl Visit {
 
     /// Responds with the session of the login, or with the reason why it has none.
     pub async fn respond(&self, session: Result<Session, ServiceError>) -> http::Response<Bytes> {
+        let zone = session.as_ref().map(|session| session.viewer.zone.clone());
+        in_zone(zone.unwrap_or_default(), Box::pin(self.route_to_page(session))).await
+    }
+
+    async fn route_to_page(&self, session: Result<Session, ServiceError>) -> Response {
         let answer = match (&self.route, &session) {
             (Route::Asset(asset), _) => Ok(response::asset(asset, self.fields.get("v"))),
             (Route::SignOut, _) => {

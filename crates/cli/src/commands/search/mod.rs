@@ -65,6 +65,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         terminal::print_json(&found)?;
         return Ok(Exit::Success);
     }
+    terminal::show_times_in(found.time_zone.as_deref());
     terminal::print(&text(&found))?;
     if let Some(next) = found.next {
         eprintln!("more customers: use --page {next}");
@@ -161,6 +162,7 @@ mod tests {
         };
         let channel = vec![FacetValue { value: "chat".to_owned(), count: 1_200 }];
         let found = SearchBody {
+            time_zone: None,
             customers: vec![customer],
             position: None,
             total: 1,

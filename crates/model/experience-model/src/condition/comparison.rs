@@ -9,7 +9,7 @@ use unicode_normalization::UnicodeNormalization;
 use super::Path;
 use crate::invalid::{Cursor, Invalid};
 use crate::span::Span;
-use crate::zone::{DAY_MS, When, Zone};
+use crate::zone::{DAY_MS, When};
 
 /// The fields of a comparison.
 pub(super) const OPERATORS: &[&str] = &[
@@ -192,7 +192,7 @@ impl Comparison {
         }
         match (Value::from_json(at.json.clone()), kind) {
             (_, Type::Time) => Ok(self
-                .normal(&Value::String(Zone::default().instant(time(at)?).to_string()))
+                .normal(&Value::String(time(at)?.instant(&crate::Zone::default()).to_string()))
                 .into_owned()),
             (Ok(value @ Value::String(_)), Type::Any | Type::Text)
             | (Ok(value @ (Value::Int(_) | Value::Decimal(_))), Type::Any | Type::Number)

@@ -123,7 +123,7 @@ impl Customer<'_> {
             }
         }
         for promise in self.matters(MatterKind::Promise) {
-            let due = promise.due.map(|due| due.end());
+            let due = promise.due.map(|due| due.end(self.zone()));
             if let Some(time) = due.filter(|due| promise.closed.is_none_or(|kept| kept > *due)) {
                 let place = self.place(&promise.origin);
                 found.push(Friction { due, ..self.friction(time, Cause::PromiseOverdue, &place) });

@@ -217,6 +217,21 @@ impl<'a> Customer<'a> {
         }
     }
 
+    /// Leaves the orders in the currency that most of them have, if `path` is their amount. Of two
+    /// currencies, the first code stays, as in the totals.
+    pub(crate) fn keep_one_currency(&self, events: &mut Vec<&Event>, path: &Path) {
+        if !matches!(&*plain_name(&path.0), "revenue" | "total") {
+            return;
+        }
+        let currency = |event: &Event| Some(self.purchase_of(event)?.currency);
+        let mut orders = BTreeMap::<Currency, usize>::new();
+        for own in events.iter().filter_map(|event| currency(event)) {
+            *orders.entry(own).or_default() += 1;
+        }
+        let main = orders.into_iter().min_by_key(|(_, count)| Reverse(*count)).map(|(own, _)| own);
+        events.retain(|event| currency(event).is_none_or(|own| Some(own) == main));
+    }
+
     /// A property as measures read it, such as `nps.class`.
     fn measured(&self, event: &Event, path: &Path) -> Option<String> {
         let (kind, name) = path.0.split_once('.')?;

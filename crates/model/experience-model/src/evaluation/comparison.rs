@@ -9,7 +9,7 @@ use crate::Moment;
 use crate::condition::{Comparison, Test};
 use crate::number::compare;
 use crate::work::ITEM_WORK;
-use crate::zone::{When, calendar};
+use crate::zone::{When, anniversary};
 
 impl Comparison {
     pub(super) fn holds(&self, values: &[Value], moment: &Moment<'_>) -> bool {
@@ -48,7 +48,7 @@ impl Comparison {
     /// Whether a value passes a test. None if it has another type, or an ambiguous spelling.
     fn result(&self, test: &Test, value: &Value, moment: &Moment<'_>) -> Option<bool> {
         let zone = moment.zone();
-        let time = || Some(zone.instant(When::parse(value.as_str()?)?));
+        let time = || Some(When::parse(value.as_str()?)?.instant(zone));
         let times = || match self.is_yearly {
             Some(true) => Some(anniversaries(day_of_year(value.as_str()?)?, moment)),
             _ => Some(vec![time()?]),
@@ -64,8 +64,8 @@ impl Comparison {
             Test::Contains(part) => spelled(value)?.contains(part),
             Test::StartsWith(part) => spelled(value)?.starts_with(part),
             Test::EndsWith(part) => spelled(value)?.ends_with(part),
-            Test::Before(bound) => time()? < zone.instant(*bound),
-            Test::After(bound) => time()? > zone.instant(*bound),
+            Test::Before(bound) => time()? < bound.instant(zone),
+            Test::After(bound) => time()? >= bound.instant(zone),
             Test::WithinLast(span) => times()?.into_iter().any(|time| {
                 moment.has_passed(span.start(time, zone)) && moment.is_within(time, *span)
             }),
@@ -127,10 +127,10 @@ fn day_of_year(text: &str) -> Option<Date> {
 /// The anniversaries of a day in the last, this and the next year.
 fn anniversaries(day: Date, moment: &Moment<'_>) -> Vec<Timestamp> {
     let zone = moment.zone();
-    let today = calendar(zone.day(moment.at));
-    if let Some(new_year) = zone.anniversary(today.first_of_year(), today.year() + 1) {
+    let today = zone.day(moment.at).date();
+    if let Some(new_year) = anniversary(today.first_of_year(), today.year() + 1, zone) {
         moment.has_passed(new_year);
     }
     let years = day.year().max(today.year() - 1)..=today.year() + 1;
-    years.filter_map(|year| zone.anniversary(day, year)).collect()
+    years.filter_map(|year| anniversary(day, year, zone)).collect()
 }

@@ -92,6 +92,11 @@ impl ComputedTrait {
         if let Some(same) = same.filter(|_| !is_by_value) {
             events.retain(|event| moment.customer.values(event, same).iter().all(is_kept));
         }
+        if let (Operator::Sum | Operator::Mean | Operator::Min | Operator::Max, Some(path)) =
+            (&self.operator, &self.property)
+        {
+            moment.customer.keep_one_currency(&mut events, path);
+        }
         let of_events = Vec::from_iter(events.iter().map(|event| self.values(event, moment)));
         let given = of_events.iter().flat_map(|values| values.iter());
         let values =

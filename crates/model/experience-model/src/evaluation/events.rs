@@ -29,8 +29,10 @@ impl Events {
             Take::Count => Value::Int(self.count(events, moment) as i64),
             Take::Sum(path, times) => {
                 let count = Value::Int(selected.clone().count() as i64);
+                let mut summed = Vec::from_iter(selected);
+                moment.customer.keep_one_currency(&mut summed, path);
                 let mut sum = Number::default();
-                for event in selected {
+                for event in summed {
                     let values = moment.customer.values(event, path);
                     let amounts = values.iter().filter_map(|one| Money::parse(&one.to_number()?));
                     sum.0 += amounts.map(|amount| amount.0).sum::<i128>();
@@ -114,8 +116,8 @@ impl Events {
     fn covers(&self, time: Timestamp, moment: &Moment<'_>) -> bool {
         self.within.is_none_or(|span| moment.is_within(time, span))
             && self.not_within.is_none_or(|span| !moment.is_within(time, span))
-            && self.before.is_none_or(|before| time < moment.zone().instant(before))
-            && self.after.is_none_or(|after| time > moment.zone().instant(after))
+            && self.before.is_none_or(|before| time < before.instant(moment.zone()))
+            && self.after.is_none_or(|after| time >= after.instant(moment.zone()))
     }
 
     fn selects(&self, event: &Event, moment: &Moment<'_>) -> bool {

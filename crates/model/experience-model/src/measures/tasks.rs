@@ -69,7 +69,7 @@ impl Moment<'_> {
     /// The open promises that are past their due times.
     pub fn overdue_promises(&self) -> impl Iterator<Item = Task<'_>> {
         self.open(MatterKind::Promise).filter_map(|promise| {
-            let since = promise.due?.end();
+            let since = promise.due?.end(self.zone());
             self.has_passed(since).then_some(Task { since, about: About::Promise(promise) })
         })
     }

@@ -11,7 +11,7 @@ use crate::forecast::HORIZON_DAYS;
 use crate::number::ONE;
 use crate::settings::Edges;
 use crate::span::Span;
-use crate::zone::{DAY_MS, calendar};
+use crate::zone::{DAY_MS, anniversary};
 use crate::{Moment, Number};
 
 /// The value of a customer in one currency.
@@ -76,8 +76,8 @@ impl Moment<'_> {
     }
 
     pub(super) fn last_anniversary(&self) -> Option<Timestamp> {
-        let first = calendar(self.zone().day(self.first_order()?));
-        let all = (first.year() + 1..).map_while(|year| self.zone().anniversary(first, year));
+        let first = self.zone().day(self.first_order()?).date();
+        let all = (first.year() + 1..).map_while(|year| anniversary(first, year, self.zone()));
         all.take_while(|time| self.has_passed(*time)).last()
     }
 

@@ -14,7 +14,6 @@ use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
 use crate::journey::SUPPORT;
 use crate::number::ONE;
 use crate::settings::Scale;
-use crate::zone::calendar;
 use crate::{Contribution, Definitions, Invalid, Measure};
 
 /// The last days of a period that have groups, if a measure is computed again for each of them.
@@ -73,7 +72,7 @@ impl By {
             Self::Day => Some(Group::Day(day)),
             Self::Week => Some(Group::Day(monday(day))),
             Self::Month => {
-                let date = calendar(day);
+                let date = day.date();
                 Some(Group::Month(date.year(), date.month()))
             }
             _ => None,
@@ -104,6 +103,11 @@ pub struct Question {
     pub unit: Option<String>,
     /// The present, up to which waiting cases have waited.
     pub now: Timestamp,
+    /// The day of the present in the workspace.
+    pub today: Day,
+    /// Whether the first day was named. Whole months then follow whole months, while the last 30
+    /// days always follow 30 days.
+    pub is_dated: bool,
 }
 
 /// A currency or a scale.
@@ -126,15 +130,31 @@ pub(super) enum Group<'a> {
 pub(super) type Emit<'e, 'a> = &'e mut dyn FnMut(Option<Unit>, Group<'a>, Term);
 
 impl Question {
-    /// The question for the total of a period.
+    /// The question for the total of a period in UTC.
     pub fn new(measure: Measure, from: Day, to: Day, now: Timestamp) -> Self {
-        Self { measure, from, to, by: None, newest_only: false, unit: None, now }
+        let today = now.day();
+        Self {
+            measure,
+            from,
+            to,
+            by: None,
+            newest_only: false,
+            unit: None,
+            now,
+            today,
+            is_dated: false,
+        }
     }
 
-    /// The question for the total of the equally long period before, if there is one.
+    /// The question for the total of the period before, if there is one.
     pub fn previous(&self) -> Option<Self> {
-        let (from, to) = period_before(self.from, self.to)?;
+        let (from, to) = self.period_before(self.from, self.to)?;
         Some(Self { from, to, by: None, ..self.clone() })
+    }
+
+    /// The first and the last day of as many months or days before a period.
+    fn period_before(&self, from: Day, to: Day) -> Option<(Day, Day)> {
+        self.is_dated.then(|| months_before(from, to)).flatten().or_else(|| days_before(from, to))
     }
 
     /// The data that the measure and its grouping read.
@@ -258,10 +278,14 @@ impl<'a> Part<'_, 'a> {
         if basis == Basis::Standing {
             return self.standing(emit);
         }
-        let counted = match period_before(from, to) {
-            _ if !self.question.measure.needs_period() && basis != Basis::Lapsed => marks.clone(),
+        let earlier = |period: Option<(Day, Day)>| match period {
             Some((from, to)) if !self.own.is_anonymous => self.own.indexes(from, to),
             _ => 0..0,
+        };
+        let counted = match basis {
+            Basis::Lapsed => earlier(days_before(from, to)),
+            Basis::Retained | Basis::Lost => earlier(self.question.period_before(from, to)),
+            _ => marks.clone(),
         };
         // A customer with nothing but a refund is no buyer.
         let mut sums = BTreeMap::<_, Term>::new();
@@ -288,8 +312,7 @@ impl<'a> Part<'_, 'a> {
 
     /// The last days of the period in which a buyer must have ordered. None is in the future.
     fn horizon(&self) -> (Day, Day) {
-        // The day of the workspace can be ahead of that in UTC.
-        let last = self.to.min(Day(self.question.now.day().0.saturating_add(1)));
+        let last = self.to.min(self.question.today);
         (Day(last.0.saturating_sub(LAPSE_DAYS - 1)), last)
     }
 
@@ -375,9 +398,24 @@ impl<'a> Part<'_, 'a> {
 }
 
 /// The first and the last day of the equally long period before one.
-fn period_before(from: Day, to: Day) -> Option<(Day, Day)> {
+fn days_before(from: Day, to: Day) -> Option<(Day, Day)> {
     let last = from.0.checked_sub(1)?;
     Some((Day(last.saturating_sub(to.0.saturating_sub(from.0))), Day(last)))
+}
+
+/// The same for a period of whole months, and as many months. None for any other period.
+fn months_before(from: Day, to: Day) -> Option<(Day, Day)> {
+    let end = Day(from.0.checked_sub(1)?);
+    let first = from.date();
+    let last = to.date();
+    if first.day() != 1 || last != last.last_of_month() {
+        return None;
+    }
+    let years = i32::from(last.year() - first.year());
+    let months = 12 * years + i32::from(last.month() - first.month()) + 1;
+    let start = first.checked_sub(jiff::Span::new().try_months(months).ok()?).ok()?;
+    let days = u32::try_from(first.duration_since(start).as_hours() / 24).ok()?;
+    Some((Day(from.0.saturating_sub(days)), end))
 }
 
 /// The Monday of a week. Day 0 is a Thursday.

@@ -1,6 +1,6 @@
 //! The customers behind a figure, and the condition that selects the same ones.
 
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::Day;
 use serde_json::{Value as Json, json};
 
 use super::measure::{Basis, Term};
@@ -70,7 +70,7 @@ impl Selection {
                 .then(|| vec![json!({"stage": self.group})]);
         }
         let (mut events, kind) = self.events().filter(|_| !newest_only)?;
-        self.add_period(&mut events, zone, moves && is_present);
+        self.add_period(&mut events, moves && is_present);
         if let Some(unit) = self.unit {
             let name = if measure.survey().is_some() { "scale" } else { "currency" };
             events["where"][format!("{kind}.{name}")] = json!(unit.to_string());
@@ -118,7 +118,7 @@ impl Selection {
         Some((leaf, "order"))
     }
 
-    fn add_period(&self, leaf: &mut Json, zone: &Zone, moves: bool) {
+    fn add_period(&self, leaf: &mut Json, moves: bool) {
         let Question { from, to, .. } = self.question;
         if !moves {
             leaf["before"] = json!(Day(to.0 + 1).to_string());
@@ -126,8 +126,7 @@ impl Selection {
         match from {
             Day(0) => {}
             _ if moves => leaf["within"] = json!(format!("{}d", to.0 - from.0 + 1)),
-            // `after` leaves out its own instant, and imported orders often are at midnight.
-            _ => leaf["after"] = json!(Timestamp(zone.start(from).0 - 1).to_string()),
+            _ => leaf["after"] = json!(from.to_string()),
         }
     }
 }

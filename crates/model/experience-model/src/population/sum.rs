@@ -289,13 +289,21 @@ impl Cell {
         }
     }
 
-    /// The longest duration in the bin with a percentile.
+    /// A percentile as a spreadsheet has it: between the two durations next to its rank.
     fn quantile(&self, percent: u64) -> Option<Number> {
+        let rank = percent * self.den.checked_sub(1)?;
+        let lower = self.duration(rank / 100)?;
+        let upper = self.duration(rank.div_ceil(100))?;
+        Number(100 * lower + i128::from(rank % 100) * (upper - lower)).over(100, 3)
+    }
+
+    /// The longest duration in the bin of the one that has so many shorter ones.
+    fn duration(&self, shorter: u64) -> Option<i128> {
         let mut covered = 0;
         let bin = self.bins.values().find(|bin| {
             covered += bin.count;
-            100 * covered >= percent * self.den
+            covered > shorter
         });
-        Some(Number(bin?.longest))
+        Some(bin?.longest)
     }
 }

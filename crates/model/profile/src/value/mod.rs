@@ -10,6 +10,7 @@ mod decode;
 mod money;
 mod packed;
 mod timestamp;
+mod zone;
 
 use std::collections::BTreeMap;
 
@@ -19,6 +20,7 @@ pub(crate) use amount::Amount;
 pub use money::{Currency, Money, Thousandths};
 pub use packed::{List, Map};
 pub use timestamp::{Day, Timestamp};
+pub use zone::Zone;
 
 use self::decimal::Decimal;
 use self::packed::ValueRef;

@@ -93,11 +93,7 @@ fn summary(matter: &MatterBody, calendar: &Calendar) -> Fact {
     line.add(", opened ", opened.filter(|day| *day != calendar.day(&matter.updated_at)));
     let due = matter.due_at.as_deref().filter(|_| is_open);
     line.add(", due ", due.map(|due| calendar.clock(due)));
-    let is_overdue = match due.filter(|due| !due.contains('T')) {
-        Some(day) => calendar.days_since(day) > Some(0),
-        None => matter.overdue,
-    };
-    line.add(" ", is_overdue.then_some("(overdue)"));
+    line.add(" ", matter.overdue.then_some("(overdue)"));
     line.add(", id ", Some(&matter.id));
     line.add(", unanswered since ", matter.waiting_since.as_deref().map(|time| calendar.day(time)));
     let update = beside_thread(matter.update.as_deref(), &matter.words);
@@ -108,7 +104,7 @@ fn summary(matter: &MatterBody, calendar: &Calendar) -> Fact {
     line.add(", ", (left_out > 0).then(|| counted(left_out, "more message") + " in the timeline"));
     line.properties(&matter.details, is_open);
     let recency = calendar.recency(&matter.updated_at);
-    let is_urgent = is_overdue || matter.waiting_since.is_some();
+    let is_urgent = matter.overdue || matter.waiting_since.is_some();
     // A customer can write to a ticket after its end.
     let waits = matter.waiting_since.is_some() && calendar.is_within(OPEN_DAYS, &matter.updated_at);
     let (section, weight) = match is_open || waits {

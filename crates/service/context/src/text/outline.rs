@@ -15,11 +15,6 @@ const LINE_CHARS_MAX: usize = 1_200;
 pub trait Outline {
     /// A heading and indented lines. No text of a customer can begin a line.
     fn outline_in(&self, calendar: &Calendar) -> String;
-
-    /// The same with times in UTC.
-    fn outline(&self) -> String {
-        self.outline_in(&Calendar::utc())
-    }
 }
 
 /// A product as `2 × Trail runner (blue)`.

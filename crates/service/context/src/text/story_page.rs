@@ -30,7 +30,7 @@ pub struct StoryPage<T> {
     pub claims: Vec<String>,
     /// The count and the sums of all pages, if they were requested.
     pub tally: Option<TallyBody>,
-    /// With them, the time zone of the workspace, unless it is UTC.
+    /// The time zone of the workspace, unless it is UTC.
     pub time_zone: Option<String>,
 }
 

@@ -7,9 +7,8 @@ use acquaint_api::experience::{
 use acquaint_api::profiles::ProfileBody;
 use serde_json::{Map, Number, Value};
 
-use crate::duration_text;
 use crate::facts::{counted, value_text};
-use crate::inferred_mark;
+use crate::{Calendar, duration_text, inferred_mark};
 
 /// The fields that name the kind of a single condition.
 const KINDS: [&str; 16] = [
@@ -133,13 +132,18 @@ fn fields_text(fields: &Map<String, Value>) -> String {
 /// The stage, the measures and the emotion of a customer: each a label, a value and its details.
 /// The texts are not cleaned.
 pub fn experience_rows(profile: &ProfileBody) -> Vec<(&'static str, String, Vec<String>)> {
+    let calendar = &Calendar::new(jiff::Timestamp::now(), profile.time_zone.as_deref());
     let mut rows = Rows(Vec::new());
     if let Some(stage) = &profile.stage {
-        rows.add("stage", Some(&stage.name), [Some(format!("since {}", day(&stage.since)))]);
+        rows.add(
+            "stage",
+            Some(&stage.name),
+            [Some(format!("since {}", calendar.day(&stage.since)))],
+        );
     }
     if let Some(measures) = &profile.measures {
-        rows.feelings(measures);
-        rows.habits(measures);
+        rows.feelings(measures, calendar);
+        rows.habits(measures, calendar);
     }
     if let Some(emotion) = &profile.emotion {
         let EmotionBody { n, last, trend, peak_end, label, inferred, inferred_labels, .. } =
@@ -170,7 +174,7 @@ impl Rows {
         self.0.extend(value.map(|value| (label, value.to_string(), details)));
     }
 
-    fn feelings(&mut self, measures: &CustomerMeasuresBody) {
+    fn feelings(&mut self, measures: &CustomerMeasuresBody, calendar: &Calendar) {
         let waiting = measures.counts.get("waiting_cases").filter(|count| **count > 0);
         self.add("unanswered", waiting.map(|count| counted(*count, "case")), []);
         self.add("risk", is_risk_unknown(measures).then_some("unknown"), []);
@@ -181,7 +185,7 @@ impl Rows {
         }
         let bad = measures.bad_experiences.as_deref().unwrap_or_default();
         let causes = bad.iter().map(|one| {
-            format!("{} {}", day(&one.time), one.cause.replace('_', " "))
+            format!("{} {}", calendar.day(&one.time), one.cause.replace('_', " "))
                 + inferred_mark(one.inferred)
         });
         self.add(
@@ -202,7 +206,7 @@ impl Rows {
         }
     }
 
-    fn habits(&mut self, measures: &CustomerMeasuresBody) {
+    fn habits(&mut self, measures: &CustomerMeasuresBody, calendar: &Calendar) {
         for worth in &measures.clv {
             let details =
                 [named("mean order", &worth.aov), named("expected in a year", &worth.predicted)];
@@ -213,7 +217,8 @@ impl Rows {
             );
         }
         self.add("RFM", measures.rfm.as_ref(), []);
-        let next = measures.next_order_at.as_deref().map(|time| format!("due {}", day(time)));
+        let next =
+            measures.next_order_at.as_deref().map(|time| format!("due {}", calendar.day(time)));
         self.add("next order", next, []);
         self.add("channel", measures.preferred_channel.as_ref(), []);
         let categories = Vec::from_iter(measures.categories.iter().map(|one| one.name.as_str()));
@@ -223,8 +228,4 @@ impl Rows {
 
 fn named(name: &str, value: &Option<impl std::fmt::Display>) -> Option<String> {
     value.as_ref().map(|value| format!("{name} {value}"))
-}
-
-fn day(time: &str) -> &str {
-    time.get(..10).unwrap_or(time)
 }

@@ -23,7 +23,7 @@ use acquaint_api::story::OPT_OUT_DETAIL;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Data, OrderStep, Reading, Role, Shelf};
-use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
+use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp, Zone};
 use acquaint_storage::Key;
 use acquaint_story::{REFUND_FAILED, Report, Story};
 
@@ -62,9 +62,9 @@ pub struct WholeStory {
 
 impl Told {
     /// The next time after `at` at which a matter becomes overdue.
-    pub fn next_due(&self, at: Timestamp) -> Option<Timestamp> {
+    pub fn next_due(&self, at: Timestamp, zone: &Zone) -> Option<Timestamp> {
         let open = self.story.matters.iter().filter(|matter| matter.is_open());
-        open.filter_map(|matter| Some(matter.due?.end())).filter(|end| *end > at).min()
+        open.filter_map(|matter| Some(matter.due?.end(zone))).filter(|end| *end > at).min()
     }
 }
 

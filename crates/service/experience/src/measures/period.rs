@@ -23,6 +23,9 @@ pub(crate) struct Period {
     /// The differences from the requested period, in words.
     pub(crate) warnings: Vec<String>,
     now: Timestamp,
+    today: Day,
+    /// Whether the query names the first day.
+    is_dated: bool,
 }
 
 impl Segments {
@@ -30,7 +33,8 @@ impl Segments {
     pub(crate) fn period(&self, caller: &Caller, query: &PopulationQuery) -> Result<Period, Error> {
         let (workspace, now) = (self.local.workspace(caller.workspace)?, self.now());
         let zone = workspace.experience().definitions.settings().zone();
-        let to = day("to", query.to.as_deref(), zone)?.unwrap_or(zone.day(now));
+        let today = zone.day(now);
+        let to = query.to.as_deref().map(|to| last_day(to, zone)).transpose()?.unwrap_or(today);
         let from = match (day("from", query.from.as_deref(), zone)?, &query.within) {
             (Some(_), Some(_)) => return Err(invalid("`within` contradicts `from`")),
             (from, None) => from.unwrap_or(Day(0)),
@@ -48,14 +52,21 @@ impl Segments {
             widening("from", query.from.as_deref(), zone.start(from), zone),
             widening("to", query.to.as_deref(), zone.start(Day(to.0 + 1)), zone),
         ];
-        Ok(Period { days: from..=to, warnings: warnings.into_iter().flatten().collect(), now })
+        let warnings = warnings.into_iter().flatten().collect();
+        Ok(Period { days: from..=to, warnings, now, today, is_dated: query.from.is_some() })
     }
 }
 
 impl Period {
-    /// The period of some days that ends with this one.
+    /// The period of some days that ends with this one, which is not in the future.
     pub(crate) fn until(last: Day, days: u32, now: Timestamp) -> Self {
-        Self { days: first_day(last, days)..=last, warnings: Vec::new(), now }
+        Self {
+            days: first_day(last, days)..=last,
+            warnings: Vec::new(),
+            now,
+            today: last,
+            is_dated: false,
+        }
     }
 
     /// The question for the total of a measure.
@@ -63,7 +74,8 @@ impl Period {
         let (from, to) = self.days.clone().into_inner();
         let lacks_start = from == Day(0) && measure.needs_period();
         let from = if lacks_start { first_day(to, PERIOD_DAYS_DEFAULT) } else { from };
-        Question::new(measure, from, to, self.now)
+        let Self { now, today, is_dated, .. } = *self;
+        Question { today, is_dated, ..Question::new(measure, from, to, now) }
     }
 
     /// The question for a measure that the program names.
@@ -76,6 +88,14 @@ impl Period {
 
 fn first_day(last: Day, days: u32) -> Day {
     Day(last.0.saturating_sub(days - 1))
+}
+
+/// The last day up to `to`. A day belongs to its period, and a time does not, as in a timeline.
+fn last_day(to: &str, zone: &Zone) -> Result<Day, Error> {
+    match Timestamp::parse_rfc3339(to) {
+        Ok(end) => Ok(zone.day(Timestamp(end.0.max(1) - 1))),
+        Err(_) => Ok(day("to", Some(to), zone)?.unwrap_or(Day(0))),
+    }
 }
 
 /// Parses a day. A time stands for its day in the zone.

@@ -1,13 +1,15 @@
 //! The customers behind a measure in the order of their values or days.
 //!
 //! A pass over the population keeps one page. Only its customers are read, for names and texts.
+//! Later pages sort by the [kept keys](acquaint_api::KeptOrders) of the first.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
+use acquaint_api::KeptOrders;
 use acquaint_api::experience::{MeasureQuery, RankedCustomerBody, RankingBody};
-use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
+use acquaint_api::limits::{KEPT_ORDER_CUSTOMERS_MAX, MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
 use acquaint_customer_view::page_size;
 use acquaint_error::Error;
 use acquaint_experience_model::{By, Selection, Share};
@@ -38,7 +40,7 @@ enum Order {
 /// The place of a customer in an order. The smallest one is the first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    key: i128,
+    key: i64,
     id: IdentifierId,
 }
 
@@ -53,29 +55,39 @@ impl Order {
         }
     }
 
-    fn key(self, share: &Share) -> i128 {
+    fn key(self, share: &Share) -> i64 {
         let (value, day) = (share.value.unwrap_or_default().0, i128::from(share.day.0));
-        match self {
+        let key = match self {
             Self::Highest => -value,
             Self::Lowest => value,
             Self::Newest => -day,
             Self::Oldest => day,
-        }
+        };
+        key.clamp(i64::MIN.into(), i64::MAX.into()) as i64
     }
 }
 
 impl Rank {
-    fn token(self) -> String {
-        format!("{}.{}", ProfileId(stored(self.id)), self.key)
+    /// The token of the page after this place in a kept order.
+    fn token(self, order: u64) -> String {
+        format!("{}.{}.{order}", ProfileId(stored(self.id)), self.key)
     }
 
-    fn of_token(token: &str) -> Result<Self, Error> {
-        let rank = token.split_once('.').and_then(|(id, key)| {
+    fn of_token(token: &str) -> Result<(Self, u64), Error> {
+        let read = || {
+            let (id, rest) = token.split_once('.')?;
+            let (key, order) = rest.split_once('.')?;
             let ProfileId(id) = id.parse().ok()?;
-            Some(Self { key: key.parse().ok()?, id: IdentifierId(id.0) })
-        });
-        rank.ok_or_else(Error::unknown_page)
+            Some((Self { key: key.parse().ok()?, id: IdentifierId(id.0) }, order.parse().ok()?))
+        };
+        read().ok_or_else(Error::unknown_page)
     }
+}
+
+/// The part of a profile id that a kept order has.
+fn short(id: IdentifierId) -> u64 {
+    let [a, b, c, d, e, f, g, h, ..] = id.0;
+    u64::from_be_bytes([a, b, c, d, e, f, g, h])
 }
 
 impl Segments {
@@ -89,7 +101,10 @@ impl Segments {
     ) -> Result<RankingBody, Error> {
         let (question, warnings) = self.question(caller, name, query)?;
         let order = Order::parse(order)?;
-        let after = query.page.as_deref().map(Rank::of_token).transpose()?;
+        let (after, name) = query.page.as_deref().map(Rank::of_token).transpose()?.unzip();
+        let workspace = caller.workspace.0;
+        let kept = name.and_then(|name| self.results.orders.get(workspace, name));
+        let segments = Arc::clone(self);
         let limit = page_size(query.limit, MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX)?;
         let (segment, query) = (query.segment.clone(), query.clone());
         let read = move |population: &Population<'_>| {
@@ -107,12 +122,21 @@ impl Segments {
             let Some(selection) = population.select(&question, &query)? else { return Ok(page) };
             page.when = population.condition(&selection, question.by, &query);
             let mut first = BTreeMap::new();
+            let mut keys = Vec::new();
             population.for_each(None, |id, encoded| {
                 if selection.can_include(encoded.outline())
                     && let Some(share) = selection.share(&encoded.contribution()?)
                 {
                     page.total += 1;
-                    let rank = Rank { key: order.key(&share), id };
+                    let key = match &kept {
+                        // Whoever has joined the list since its first page comes last.
+                        Some(kept) => kept.key(short(id)).map_or(i64::MAX, u64::cast_signed),
+                        None => order.key(&share),
+                    };
+                    if after.is_none() && keys.len() <= KEPT_ORDER_CUSTOMERS_MAX {
+                        keys.push((short(id), key.cast_unsigned()));
+                    }
+                    let rank = Rank { key, id };
                     first.extend((Some(rank) > after).then_some((rank, share)));
                     // One more tells whether a further page follows.
                     if first.len() > limit + 1 {
@@ -121,7 +145,14 @@ impl Segments {
                 }
                 Ok(true)
             })?;
-            population.fill(&mut page, first, limit)?;
+            if let Some(last) = population.fill(&mut page, first, limit)? {
+                let name = match name {
+                    None => segments.results.orders.keep(workspace, keys),
+                    Some(name) if kept.is_some() => name,
+                    Some(_) => KeptOrders::NONE,
+                };
+                page.next = Some(last.token(name));
+            }
             Ok(page)
         };
         self.read_population(caller, Action::ReadMembers, segment, read).await
@@ -139,22 +170,22 @@ impl Population<'_> {
         if all.len() == 1 { all.pop() } else { Some(json!({"all": all})) }
     }
 
+    /// Fills a page. Returns its last place if a further one follows.
     fn fill(
         &self,
         page: &mut RankingBody,
         shares: BTreeMap<Rank, Share>,
         limit: usize,
-    ) -> Result<(), Error> {
+    ) -> Result<Option<Rank>, Error> {
         let (mut interactions, mut last) = (0, None);
         for (index, (rank, share)) in shares.into_iter().enumerate() {
             if index == limit || interactions >= PAGE_INTERACTIONS {
-                page.next = last.map(Rank::token);
-                break;
+                return Ok(last);
             }
             page.customers.extend(self.ranked(rank.id, share, &mut interactions)?);
             last = Some(rank);
         }
-        Ok(())
+        Ok(None)
     }
 
     /// None if the customer has just been merged or erased, or has withdrawn the consent.

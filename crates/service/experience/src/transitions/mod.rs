@@ -114,7 +114,8 @@ impl Segments {
         let disclosure = context.disclosure();
         let visible =
             experience.row.segments.iter().filter(|(name, _)| experience.shows(name, disclosure));
-        let visible: BTreeMap<_, _> = visible.map(|(key, row)| (row.id, (ExperienceRow::name_in(key), row))).collect();
+        let visible: BTreeMap<_, _> =
+            visible.map(|(key, row)| (row.id, (ExperienceRow::name_in(key), row))).collect();
         let range = KeyRange::transitions(workspace)
             .after(&Key::Transitions { workspace, number: after.unwrap_or(0) });
         let rows = context.view.scan::<TransitionsRow>(&range, Order::Ascending, ROWS_MAX)?;

@@ -14,6 +14,7 @@ use acquaint_audit::Audit;
 use acquaint_customer_view::{ReadContext, Reads};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
+use acquaint_profile::Zone;
 use acquaint_replica::{LocalReplica, ReadGuarantee};
 use acquaint_search::{IndexScrub, SearchIndex};
 use acquaint_storage::ScrubStep;
@@ -95,12 +96,13 @@ impl Search {
         self: &Arc<Self>,
         caller: &Caller,
         request: SearchRequest,
+        zone: Zone,
     ) -> Result<SearchBody, Error> {
         self.require_search()?;
         let workspace = self.local.workspace(caller.workspace)?;
         self.usage.check_lookup_quota(&workspace, 1)?;
         let disclosure = Disclosure::to(caller, &workspace)?;
-        let visibility = visibility(&disclosure, &workspace.story.aliases)?;
+        let visibility = visibility(&disclosure, &workspace.story.aliases)?.in_zone(zone);
         let (search, searched) = (Arc::clone(self), Arc::clone(&workspace));
         // The read stays in its thread until it ends. It is short, and its memory is bounded.
         let find = move |trail: Option<Trail>| {

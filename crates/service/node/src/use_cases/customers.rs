@@ -29,7 +29,8 @@ impl Authorized<ProfilesRead> {
         Box::pin(async move {
             let freshness = self.node.local.ensure_fresh(at).await?;
             self.node.search.ensure_indexed(at).await?;
-            Ok(self.finish(freshness, self.node.search.search(&self.caller, request).await))
+            let zone = self.node.query.zone(&self.caller)?;
+            Ok(self.finish(freshness, self.node.search.search(&self.caller, request, zone).await))
         })
     }
 

@@ -26,7 +26,7 @@ async fn search(node: &Arc<Node>, query: &str) -> Result<SearchBody, Error> {
     node.search.ensure_indexed(&at).await?;
     let facets = vec!["channel".to_owned()];
     let request = SearchRequest { query: query.to_owned(), facets, ..SearchRequest::default() };
-    node.search.search(&caller(node), request).await
+    node.search.search(&caller(node), request, Default::default()).await
 }
 
 /// The names of the customers that a search finds.
@@ -241,7 +241,13 @@ async fn an_index_that_is_behind_shows_no_erased_person() {
     let request = SearchRequest { query: "Byron".to_owned(), ..SearchRequest::default() };
     let mut found = 2;
     for _ in 0..600 {
-        found = node.search.search(&caller(&node), request.clone()).await.unwrap().customers.len();
+        found = node
+            .search
+            .search(&caller(&node), request.clone(), Default::default())
+            .await
+            .unwrap()
+            .customers
+            .len();
         if found < 2 {
             break;
         }

@@ -13,12 +13,13 @@ use acquaint_experience_rows::accounts::{AccountRows, MemberRow, Table, member_o
 use acquaint_experience_rows::decode;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Shelf;
-use acquaint_profile::{Timestamp, Value, same_purpose};
+use acquaint_profile::{Timestamp, Value, Zone, same_purpose};
 use acquaint_story::{Matter, Story};
 
 use super::masks::identifying_words;
 use crate::accounts::ties::account_ties;
 use crate::render;
+use crate::render::time_zone::zone;
 
 const MATTERS_MAX: usize = 10;
 const IDENTIFIERS_MAX: usize = 3;
@@ -93,7 +94,11 @@ fn member(
 
     let mut open = open_matters(context, (&view, &folded), &disclosed, ties, account)?;
     if let Some(dependencies) = &mut *context.dependencies.borrow_mut() {
-        let due = open.iter().filter_map(|one| Some(one.due?.end())).filter(|end| *end > at).min();
+        let due = open
+            .iter()
+            .filter_map(|one| Some(one.due?.end(zone(context))))
+            .filter(|end| *end > at)
+            .min();
         let ends = [dependencies.valid_until, due, folded.profile.valid_until(at)];
         dependencies.valid_until = ends.into_iter().flatten().min();
         dependencies.members.push(id);
@@ -101,7 +106,8 @@ fn member(
     open.sort_by_key(|matter| Reverse(matter.updated));
     let matters_left_out = open.len().saturating_sub(MATTERS_MAX) as u64;
     let latest = open.into_iter().take(MATTERS_MAX);
-    let mut open_matters = Vec::from_iter(latest.map(|one| without_words(one, &disclosed, at)));
+    let mut open_matters =
+        Vec::from_iter(latest.map(|one| without_words(one, &disclosed, at, zone(context))));
     if context.disclosure.hides_identifiers() {
         mask_others(context, &mut open_matters)?;
     }
@@ -161,9 +167,14 @@ fn mask_others(context: &ReadContext<'_>, matters: &mut [AccountMatterBody]) -> 
     Ok(())
 }
 
-fn without_words(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -> AccountMatterBody {
+fn without_words(
+    matter: Matter,
+    disclosed: &Disclosed<'_>,
+    at: Timestamp,
+    zone: &Zone,
+) -> AccountMatterBody {
     let MatterBody { id, kind, subject, text, mut details, overdue, updated_at, .. } =
-        render::story::matter(matter, disclosed, at);
+        render::story::matter(matter, disclosed, at, zone);
     let subject = match kind {
         MatterKind::Ticket => subject,
         // Its text is that of the business.

@@ -12,6 +12,7 @@ use acquaint_profile::Timestamp;
 use serde_json::value::RawValue;
 
 use crate::options::LookupOptions;
+use crate::render::time_zone::zone;
 use crate::render::{self, Assurance, ExperienceJson, ProfileJson};
 
 /// The JSON of interactions.
@@ -56,7 +57,7 @@ impl<'a> FoldedCustomer<'a> {
             folded,
             options,
             at,
-            story: told.map(|told| render::story::recent(told, disclosed, at)),
+            story: told.map(|told| render::story::recent(told, disclosed, at, zone(context))),
             interactions,
             interactions_truncated,
             claimants: self.claimants()?,
@@ -96,7 +97,7 @@ impl<'a> FoldedCustomer<'a> {
         let accounts = self.context.dependencies.take().filter(|read| !read.stamps.is_empty());
         let ends = [
             self.folded.profile.valid_until(at),
-            told.and_then(|told| told.next_due(at)),
+            told.and_then(|told| told.next_due(at, zone(self.context))),
             experience.valid_until,
             accounts.as_ref().and_then(|read| read.valid_until),
         ];

@@ -20,7 +20,6 @@ use super::traits::{Change, Statements, bodies, has_traits};
 use super::window::Window;
 use crate::parsed::page_weight;
 use crate::render;
-use crate::render::time_zone::time_zone;
 use crate::tally::Matches;
 use crate::timeline_page::PageJson;
 
@@ -66,7 +65,6 @@ pub(super) fn json(
     let mut page = Page { context, view: &view, disclosed, parts, json, with_traits };
     let RecallOptions { filters, tally, .. } = options;
     page.json.tally = (*tally && filters.page.is_none()).then(TallyBody::default);
-    page.json.time_zone = time_zone(context).filter(|_| *tally).map(str::to_owned);
     match &options.search {
         Some(_) if !disclosed.has_consent() => {}
         Some((question, cursor)) => {

@@ -14,7 +14,7 @@ mod name;
 mod profile;
 mod statements;
 pub mod story;
-pub(crate) mod time_zone;
+pub mod time_zone;
 pub(crate) mod trait_rules;
 
 use acquaint_profile::Day;

@@ -258,7 +258,7 @@ impl ProfileJson<'_> {
             let ids = || self.claimants.ids.iter().copied().map(id);
             map.serialize_entry(ProfileBody::CLAIMED_BY, &Seq(ids))?;
         }
-        if let Some(zone) = self.story.as_ref().and(time_zone(self.context)) {
+        if let Some(zone) = time_zone(self.context) {
             map.serialize_entry("timeZone", zone)?;
         }
         let Assurance { valid_until, link, own_messages_only, claims } = &self.assurance;

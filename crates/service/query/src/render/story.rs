@@ -9,7 +9,7 @@ use acquaint_api::story::{
 };
 use acquaint_customer_view::Told;
 use acquaint_profile::reading::{MatterKind, OrderStep, Role, Side};
-use acquaint_profile::{Doubt, Kind, Timestamp};
+use acquaint_profile::{Doubt, Kind, Timestamp, Zone};
 use acquaint_story::{
     Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step, Topic, Words,
 };
@@ -24,7 +24,7 @@ const RECENT_MATTERS_MAX: usize = 100;
 const ROUTINE_MAX: usize = 3;
 
 /// The recent part of a story.
-pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp) -> StoryBody {
+pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp, zone: &Zone) -> StoryBody {
     fn first<T>(
         name: &str,
         mut all: Vec<T>,
@@ -51,7 +51,7 @@ pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp) -> StoryBody
         first("events", events(story.events), RECENT_MATTERS_MAX, |one| one.claimed, &mut more);
     StoryBody {
         orders: orders.map(order).collect(),
-        matters: matters.map(|one| matter(one, disclosed, at)).collect(),
+        matters: matters.map(|one| matter(one, disclosed, at, zone)).collect(),
         conversations: conversations.map(conversation).collect(),
         events: events.collect(),
         more,
@@ -130,7 +130,12 @@ fn product(Product { id, name, variant, category, quantity, price }: Product) ->
     ProductBody { id, name, variant, category, quantity, price }
 }
 
-pub(crate) fn matter(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -> MatterBody {
+pub(crate) fn matter(
+    matter: Matter,
+    disclosed: &Disclosed<'_>,
+    at: Timestamp,
+    zone: &Zone,
+) -> MatterBody {
     // A made id is a hash of a message id, and needs the same care.
     let shown = matter.id.clone().filter(|id| id.trim_start_matches('#') == matter.key);
     MatterBody {
@@ -141,7 +146,7 @@ pub(crate) fn matter(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -
             MatterKind::Feedback => api::MatterKind::Feedback,
         },
         state: if matter.is_open() { MatterState::Open } else { MatterState::Closed },
-        overdue: matter.is_overdue(at),
+        overdue: matter.is_overdue(at, zone),
         subject: matter.subject,
         text: matter.text,
         update: matter.update,

@@ -1,10 +1,16 @@
-//! The time zone that a response names.
+//! The time zone of the days in a response.
 
 use acquaint_customer_view::ReadContext;
 use acquaint_experience_rows::HasExperience;
+use acquaint_profile::Zone;
 
-/// The name of the workspace's time zone, unless it is UTC.
+/// The time zone of the workspace.
+pub fn zone<'a>(context: &ReadContext<'a>) -> &'a Zone {
+    context.workspace.experience().definitions.settings().zone()
+}
+
+/// Its name, unless it is UTC.
 pub(crate) fn time_zone<'a>(context: &ReadContext<'a>) -> Option<&'a str> {
-    let zone = context.workspace.experience().definitions.settings().zone();
+    let zone = zone(context);
     (!zone.is_utc()).then(|| zone.name())
 }

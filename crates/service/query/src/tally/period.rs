@@ -4,9 +4,8 @@ use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::story::Period;
 use acquaint_error::Error;
-use acquaint_experience_model::Zone;
 use acquaint_experience_rows::HasExperience;
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::{Day, Timestamp, Zone};
 
 use crate::Query;
 
@@ -14,13 +13,18 @@ use crate::Query;
 const YEARS: std::ops::Range<&str> = "1971".."2100";
 
 impl Query {
+    /// The time zone of the caller's workspace.
+    pub fn zone(&self, caller: &Caller) -> Result<Zone, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        Ok(workspace.experience().definitions.settings().zone().clone())
+    }
+
     /// A period with an instant in place of each day. The day in `to` belongs to the period.
     pub fn instants(&self, caller: &Caller, period: Period) -> Result<Period, Error> {
         if period.is_unbounded() {
             return Ok(period);
         }
-        let workspace = self.local.workspace(caller.workspace)?;
-        let zone = workspace.experience().definitions.settings().zone();
+        let zone = &self.zone(caller)?;
         // Two times in the wrong order give an empty page.
         let days = period.from.as_ref().zip(period.to.as_ref());
         if let Some((from, to)) =

@@ -30,7 +30,7 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp};
 use acquaint_query::render::{self, ExperienceJson, ProfileJson};
 use acquaint_query::{AuditFilters, ExperienceFields, LookupOptions};
-use acquaint_storage::row::{InteractionRow, TransitionsRow};
+use acquaint_storage::row::{ExperienceRow, InteractionRow, TransitionsRow};
 use acquaint_storage::{KeyRange, Read};
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
@@ -165,7 +165,12 @@ impl Export<'_, '_> {
             folded,
             options,
             at,
-            story: Some(render::story::recent(told, disclosed, at)),
+            story: Some(render::story::recent(
+                told,
+                disclosed,
+                at,
+                render::time_zone::zone(context),
+            )),
             experience: ExperienceJson::of(context, disclosed, view, folded, options, at)?.0,
             interactions: None,
             interactions_truncated: false,
@@ -233,7 +238,7 @@ impl Export<'_, '_> {
                 let segment = segments.find(|(_, segment)| segment.id == transition.segment);
                 self.document.item(&SubjectTransitionBody {
                     time: row.time.to_string(),
-                    segment: segment.map(|(name, _)| name.clone()),
+                    segment: segment.map(|(key, _)| ExperienceRow::name_in(key).to_owned()),
                     member: transition.is_member,
                 })
             })

@@ -12,7 +12,7 @@ use crate::{Error, Measure, ProfileDocument};
 
 /// The version of the documents in an index. Change it with the terms, the columns or the text
 /// functions: every node then builds a new index.
-pub(super) const VERSION: u32 = 9;
+pub(super) const VERSION: u32 = 10;
 
 /// The name of the column that orders profiles with equal scores.
 const TIE: &str = "tie";

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use acquaint_api::KeptOrders;
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_identity::NameRules;
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
@@ -73,6 +74,7 @@ pub struct SearchIndex {
     building: Mutex<Option<Arc<IndexDirectory>>>,
     /// The number of the last directory. None is used twice, since a merge can outlive its index.
     last_number: AtomicU64,
+    orders: Arc<KeptOrders>,
 }
 
 impl SearchIndex {
@@ -103,7 +105,15 @@ impl SearchIndex {
             }
         }
         let (serving, building) = (serving.into(), Mutex::new(building));
-        Ok(Self { options, searching, schema, serving, building, last_number })
+        Ok(Self {
+            options,
+            searching,
+            schema,
+            serving,
+            building,
+            last_number,
+            orders: Arc::default(),
+        })
     }
 
     /// The cursor of the last update. None if no index serves, and one must be built.
@@ -226,7 +236,13 @@ impl SearchIndex {
         now: Timestamp,
     ) -> Result<SearchBody, Error> {
         let serving = self.serving.load_full().ok_or(Error::Building)?;
-        let searcher = Searcher::new(serving.snapshot(), workspace, visibility, names);
+        let searcher = Searcher::new(
+            serving.snapshot(),
+            workspace,
+            visibility,
+            names,
+            Arc::clone(&self.orders),
+        );
         serving.guarded(|| searcher.search(request, now))
     }
 
@@ -262,7 +278,13 @@ impl SearchIndex {
         names: &'n NameRules,
     ) -> Result<Searcher<'n>, Error> {
         let serving = self.serving.load_full().ok_or(Error::Building)?;
-        Ok(Searcher::new(serving.snapshot(), workspace, visibility, names))
+        Ok(Searcher::new(
+            serving.snapshot(),
+            workspace,
+            visibility,
+            names,
+            Arc::clone(&self.orders),
+        ))
     }
 }
 

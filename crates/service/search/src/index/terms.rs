@@ -27,7 +27,7 @@ use data_encoding::HEXLOWER;
 use super::tokenizer::{BREAK, SAME_PLACE, TERM_END};
 use crate::ProfileDocument;
 use crate::field::{Field, SEPARATOR, plain, printable};
-use crate::span::{Span, sortable};
+use crate::span::{number_term, sortable, term_start};
 use crate::text::{self, Word, compact};
 
 /// The namespace of phone numbers.
@@ -237,9 +237,8 @@ fn add_whole_terms(field: Field<'_>, value: &str, terms: &mut Vec<ValueTerm>) {
     match field {
         Field::Id | Field::Reference(..) => add(Class::Whole, compact(value)),
         Field::Open(_) => {
-            // A matter that is due on a day is overdue after its end.
-            let due = Span::time(value).map_or(f64::MAX, |span| span.last);
-            add(Class::Number, format!("{DUE}{SEPARATOR}{}", sortable(due)));
+            let never = || term_start(DUE, true) + &sortable(f64::MAX);
+            add(Class::Number, number_term(DUE, value).unwrap_or_else(never));
         }
         Field::Identifier(namespace) => {
             add(Class::Whole, compact(value));
@@ -250,9 +249,7 @@ fn add_whole_terms(field: Field<'_>, value: &str, terms: &mut Vec<ValueTerm>) {
         }
         Field::Trait(path) | Field::Score(path) => {
             let name = last_member(path);
-            if let Some(span) = Span::of_trait(value) {
-                add(Class::Number, format!("{name}{SEPARATOR}{}", sortable(span.first)));
-            }
+            number_term(&name, value).into_iter().for_each(|term| add(Class::Number, term));
             facet_value(&name, value).into_iter().for_each(|value| add(Class::Value, value));
         }
         Field::Event(_) => {

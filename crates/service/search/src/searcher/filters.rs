@@ -4,16 +4,17 @@ use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::Arc;
 
+use acquaint_profile::{Timestamp, Zone};
 use tantivy::collector::Count;
 
 use super::Searcher;
 use super::matchers::NumberMatcher;
 use super::ranking::Quality;
 use super::terms_query::{Lookup, Scope, TermMatcher, TermsQuery};
-use crate::field::{SEPARATOR, Selector, plain};
+use crate::field::{Selector, plain};
 use crate::index::{Class, DUE, Terms};
 use crate::query::{Clause, Node, Value};
-use crate::span::sortable;
+use crate::span::{sortable, term_start};
 use crate::{Error, Field, Measure};
 
 /// The names of scores.
@@ -44,11 +45,17 @@ impl OpenFilter {
         (is_overdue || name == "open").then_some(Self { field, is_overdue })
     }
 
-    /// The matcher at a time. A matter thus becomes overdue without a change of the index.
-    pub(super) fn matcher(&self, now: i64) -> NumberMatcher {
-        let to =
-            if self.is_overdue { Bound::Included(sortable(now as f64)) } else { Bound::Unbounded };
-        NumberMatcher { name: format!("{DUE}{SEPARATOR}"), from: Bound::Unbounded, to }
+    /// The matchers of due days and due times. A matter thus becomes overdue without a change of
+    /// the index.
+    pub(super) fn matchers(&self, now: i64, zone: &Zone) -> Vec<Arc<dyn TermMatcher>> {
+        let today = zone.day(Timestamp(now)).start().0;
+        let matcher = |are_moments: bool, past: Bound<i64>| -> Arc<dyn TermMatcher> {
+            let to = if self.is_overdue { past } else { Bound::Unbounded };
+            let to = to.map(|time| sortable(time as f64));
+            let name = term_start(DUE, are_moments);
+            Arc::new(NumberMatcher { name, from: Bound::Unbounded, to })
+        };
+        vec![matcher(false, Bound::Excluded(today)), matcher(true, Bound::Included(now))]
     }
 }
 

@@ -24,13 +24,14 @@ mod typos;
 mod values;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use acquaint_api::PageToken;
 use acquaint_api::limits::{SEARCH_FACETS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use acquaint_api::search::{
     CustomerMatch, FacetValue, Matching, ScoreExplanation, SearchBody, SearchPage, SearchRequest,
     WordMatch,
 };
+use acquaint_api::{KeptOrder, KeptOrders, PageToken};
 use acquaint_identity::NameRules;
 use acquaint_profile::{Money, Timestamp, WorkspaceId};
 use tantivy::DocAddress;
@@ -61,6 +62,7 @@ pub struct Searcher<'n> {
     terms: Terms,
     visibility: Visibility,
     names: &'n NameRules,
+    orders: Arc<KeptOrders>,
 }
 
 /// A request after validation.
@@ -73,6 +75,8 @@ struct Search<'r> {
     limit: usize,
     digest: u32,
     after: Option<SearchPage>,
+    /// The order of the first page, if this node has it.
+    kept: Option<Arc<KeptOrder>>,
     now: i64,
 }
 
@@ -82,8 +86,9 @@ impl<'n> Searcher<'n> {
         workspace: WorkspaceId,
         visibility: Visibility,
         names: &'n NameRules,
+        orders: Arc<KeptOrders>,
     ) -> Self {
-        Self { index, terms: Terms(workspace), visibility, names }
+        Self { index, terms: Terms(workspace), visibility, names, orders }
     }
 
     /// The cursor of the update that this search includes: see [`Update`](crate::Update).
@@ -94,7 +99,7 @@ impl<'n> Searcher<'n> {
     /// Finds customers. Recency refers to `now`. The caller has waited for `after`.
     pub fn search(&self, request: &SearchRequest, now: Timestamp) -> Result<SearchBody, Error> {
         let search = self.read(request, now)?;
-        let (matching, plan, page) = self.find(&search)?;
+        let (matching, plan, mut page) = self.find(&search)?;
         let mut facets = BTreeMap::new();
         for name in &request.facets {
             facets.insert(name.clone(), self.facet(name, &page)?);
@@ -103,14 +108,40 @@ impl<'n> Searcher<'n> {
         for ((_, address), _) in page.profiles.iter().zip(0..search.limit) {
             customers.push(self.customer(*address, &plan, &search)?);
         }
-        let last = page.profiles.get(search.limit.saturating_sub(1));
-        let next = last.filter(|_| page.profiles.len() > search.limit).map(|((key, tie), _)| {
-            SearchPage { query: search.digest, matching, time: search.now, key: *key, tie: *tie }
-        });
+        let next = self.next_page(&search, matching, &mut page);
         let total = page.total;
         let filters = self.filter_notes(&search.query, total > 0)?;
         let notes = search.note.into_iter().chain(filters).collect();
-        Ok(SearchBody { customers, position: None, total, matching, notes, facets, next })
+        let zone = self.visibility.zone();
+        let time_zone = (!zone.is_utc()).then(|| zone.name().to_owned());
+        Ok(SearchBody {
+            customers,
+            position: None,
+            total,
+            matching,
+            notes,
+            facets,
+            next,
+            time_zone,
+        })
+    }
+
+    /// The token of the next page, if there is one.
+    fn next_page(
+        &self,
+        search: &Search<'_>,
+        matching: Matching,
+        page: &mut Page,
+    ) -> Option<SearchPage> {
+        page.profiles.get(search.limit)?;
+        let ((key, tie), _) = page.profiles[search.limit - 1];
+        let order = match search.after {
+            None => self.orders.keep(self.terms.0.0, std::mem::take(&mut page.keys)),
+            Some(after) if search.kept.is_some() => after.order,
+            // All further pages go without it too, so that they agree on who comes last.
+            Some(_) => KeptOrders::NONE,
+        };
+        Some(SearchPage { query: search.digest, matching, time: search.now, key, tie, order })
     }
 
     /// Validates a request.
@@ -138,7 +169,8 @@ impl<'n> Searcher<'n> {
             return Err(Error::OtherPage);
         }
         let now = after.map_or(now.0, |after| after.time);
-        Ok(Search { request, query, note, order, limit, digest, after, now })
+        let kept = after.and_then(|after| self.orders.get(self.terms.0.0, after.order));
+        Ok(Search { request, query, note, order, limit, digest, after, kept, now })
     }
 
     fn order(&self, sort: &str, query: &Node) -> Result<Order, Error> {
@@ -234,6 +266,9 @@ impl<'n> Searcher<'n> {
             limit: search.limit,
             after: search.after.map(|after| (after.key, after.tie)),
             now: visibility.sees_measure(Measure::LastSeen).then_some(search.now),
+            kept: search.kept.clone(),
+            // Nobody pages through the completions of a word.
+            keeps_keys: search.after.is_none() && !search.request.complete,
             keeps_all: !search.request.facets.is_empty(),
         };
         Ok(index.searcher.search(&self.visible(plan.query(index, *terms)?), &collector)?)

@@ -1,9 +1,14 @@
 //! Collects one page of the profiles that match, and counts all of them.
+//!
+//! Later pages sort by the [kept keys](acquaint_api::KeptOrders) of the first. A node without
+//! these sorts anew, and puts last whoever was seen since, so that a visit leaves nobody out.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::Arc;
 
+use acquaint_api::limits::KEPT_ORDER_CUSTOMERS_MAX;
+use acquaint_api::{KeptKey, KeptOrder};
 use tantivy::collector::{Collector, SegmentCollector};
 use tantivy::columnar::ColumnValues;
 use tantivy::index::SegmentReader;
@@ -28,6 +33,9 @@ pub(super) enum Order {
 /// The place of a profile in the order. Higher keys come first, and no two are equal.
 pub(super) type SortKey = (u64, u64);
 
+/// The key of those who come after all others.
+const LAST: u64 = 0;
+
 /// Collects a page.
 pub(super) struct PageCollector {
     pub(super) order: Order,
@@ -39,6 +47,10 @@ pub(super) struct PageCollector {
     pub(super) after: Option<SortKey>,
     /// The time to which recency refers. None if it does not count.
     pub(super) now: Option<i64>,
+    /// The order of the first page.
+    pub(super) kept: Option<Arc<KeptOrder>>,
+    /// Whether to return the keys of all profiles that match.
+    pub(super) keeps_keys: bool,
     /// Whether to keep the set of all profiles that match, for facets.
     pub(super) keeps_all: bool,
 }
@@ -52,6 +64,8 @@ pub(super) struct Page {
     pub(super) total: u64,
     /// The profiles that match, for each segment.
     pub(super) all: Vec<(SegmentOrdinal, BitSet)>,
+    /// Their keys, if these were requested and are not too many.
+    pub(super) keys: Vec<KeptKey>,
 }
 
 impl Collector for PageCollector {
@@ -69,7 +83,12 @@ impl Collector for PageCollector {
             Order::Descending(measure) | Order::Ascending(measure) => Some(measure),
         };
         let measure = measure.map(|measure| MeasureColumn::open(measure, reader, &self.amendments));
+        let is_sorted_anew = self.after.is_some() && self.kept.is_none() && self.now.is_some();
+        let seen = || MeasureColumn::open(Measure::LastSeen, reader, &self.amendments);
         Ok(SegmentPage {
+            first_order: self.kept.clone(),
+            seen: is_sorted_anew.then(seen).transpose()?,
+            keys: self.keeps_keys.then(Vec::new),
             segment,
             order: self.order,
             kept: self.limit + 1,
@@ -88,9 +107,12 @@ impl Collector for PageCollector {
     }
 
     fn merge_fruits(&self, segments: Vec<Page>) -> tantivy::Result<Page> {
-        let mut page = Page::default();
+        let total = segments.iter().map(|segment| segment.total).sum();
+        let mut page = Page { total, ..Page::default() };
         for segment in segments {
-            page.total += segment.total;
+            if page.total <= KEPT_ORDER_CUSTOMERS_MAX as u64 {
+                page.keys.extend(segment.keys);
+            }
             page.profiles.extend(segment.profiles);
             page.all.extend(segment.all);
         }
@@ -114,14 +136,24 @@ pub(super) struct SegmentPage {
     best: BinaryHeap<Reverse<(SortKey, DocId)>>,
     total: u64,
     all: Option<BitSet>,
+    first_order: Option<Arc<KeptOrder>>,
+    /// The column of the last interaction, on a later page without that order.
+    seen: Option<MeasureColumn>,
+    keys: Option<Vec<KeptKey>>,
 }
 
 impl SegmentPage {
     fn key(&mut self, doc: DocId, score: Score) -> u64 {
+        if let Some(order) = &self.first_order {
+            return order.key(self.tie.get_val(doc)).unwrap_or(LAST);
+        }
+        if self.seen.as_mut().is_some_and(|seen| seen.value(doc) > self.now) {
+            return LAST;
+        }
         let value = self.measure.as_mut().and_then(|column| column.value(doc));
         // Profiles without a value come last.
         let value_or = |invert: bool| {
-            value.map_or(0, |value| {
+            value.map_or(LAST, |value| {
                 let ordered = (value as u64) ^ (1 << 63);
                 if invert { !ordered } else { ordered }
             })
@@ -146,6 +178,10 @@ impl SegmentCollector for SegmentPage {
             all.insert(doc);
         }
         let key = self.key(doc, score);
+        self.keys.take_if(|keys| keys.len() >= KEPT_ORDER_CUSTOMERS_MAX);
+        if let Some(keys) = &mut self.keys {
+            keys.push((self.tie.get_val(doc), key));
+        }
         let worst = self.best.peek().filter(|_| self.best.len() >= self.kept);
         if worst.is_some_and(|Reverse(((worst, _), _))| *worst > key) {
             return;
@@ -166,6 +202,7 @@ impl SegmentCollector for SegmentPage {
         Page {
             profiles: profiles.collect(),
             total: self.total,
+            keys: self.keys.unwrap_or_default(),
             all: self.all.into_iter().map(|all| (self.segment, all)).collect(),
         }
     }

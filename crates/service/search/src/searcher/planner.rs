@@ -12,10 +12,10 @@ use super::plan::Plan;
 use super::terms_query::{Scope, TermMatcher};
 use super::text_clause::{TextClause, Way, WordPart};
 use super::typos::TypoBudget;
-use crate::field::{SEPARATOR, Selector, plain};
+use crate::field::{Selector, plain};
 use crate::index::{Terms, last_member, phone_digits};
 use crate::query::{Clause, End, Node, QueryError, Value};
-use crate::span::{Span, sortable};
+use crate::span::{Span, sortable, term_start};
 use crate::text::{JOINED_WORDS_MAX, Word, first_address, words, written_out_words};
 use crate::{Measure, Visibility};
 
@@ -117,7 +117,7 @@ impl Planner<'_> {
         if let Some(open) = OpenFilter::of(clause) {
             let part = WordPart {
                 word: "open".to_owned(),
-                matchers: vec![Arc::new(open.matcher(self.now))],
+                matchers: open.matchers(self.now, self.visibility.zone()),
             };
             let ways = vec![Way::Words(vec![part])];
             return Ok(Plan::Filter(self.text_clause("open", open.field.as_deref(), ways)));
@@ -236,21 +236,29 @@ impl Planner<'_> {
         column: usize,
     ) -> Result<TextClause, QueryError> {
         let expected = "expected a number such as 10 or a date such as 2026-01-31";
-        let read =
-            |end: &End| Span::of_trait(&end.text).ok_or_else(|| QueryError::new(column, expected));
-        let matcher = NumberMatcher {
-            name: format!("{}{SEPARATOR}", last_member(field)),
-            from: bound(from, read, true)?.map(sortable),
-            to: bound(to, read, false)?.map(sortable),
-        };
-        let part = WordPart { word: field.to_owned(), matchers: vec![Arc::new(matcher)] };
+        let zone = self.visibility.zone();
+        let mut matchers: Vec<Arc<dyn TermMatcher>> = Vec::new();
+        for are_moments in [false, true] {
+            let span = if are_moments { Span::of_trait } else { Span::on_the_clock };
+            let read =
+                |end: &End| span(&end.text, zone).ok_or_else(|| QueryError::new(column, expected));
+            matchers.push(Arc::new(NumberMatcher {
+                name: term_start(&last_member(field), are_moments),
+                from: bound(from, read, true)?.map(sortable),
+                to: bound(to, read, false)?.map(sortable),
+            }));
+        }
+        let part = WordPart { word: field.to_owned(), matchers };
         Ok(self.text_clause(field, Some(field), vec![Way::Words(vec![part])]))
     }
 
     fn measure(&self, measure: Measure, clause: &Clause) -> Result<Plan, QueryError> {
         let read = |end: &End| {
-            let span =
-                if measure.is_time() { Span::time(&end.text) } else { Span::number(&end.text) };
+            let span = if measure.is_time() {
+                Span::time(&end.text, self.visibility.zone())
+            } else {
+                Span::number(&end.text)
+            };
             span.ok_or_else(|| {
                 let expected =
                     if measure.is_time() { "a time such as 2026-01-31" } else { "a number" };

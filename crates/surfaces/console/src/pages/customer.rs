@@ -16,7 +16,7 @@ use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
     Url, card, cards, changes, counted, heading, hit, incomplete, interaction, limited, more,
-    options, plots, problem, tabs, terms,
+    options, plots, problem, tabs, terms, zone_name,
 };
 
 /// The latest interactions that the plots show.
@@ -237,7 +237,7 @@ fn results(page: &TimelinePage, is_search: bool, total: Option<u64>) -> Markup {
         p.quiet {
             @if page.next.is_some() && total.is_none() { "At least " }
             (counted(total.unwrap_or(page.interactions.len() as u64), "interaction"))
-            @if is_search { ", best first, in UTC" } @else { ", latest first, in UTC" }
+            @if is_search { ", best first, in " } @else { ", latest first, in " } (zone_name())
         }
         ol #items .card.rows.timeline {
             @for (place, one) in page.interactions.iter().enumerate() {

@@ -21,7 +21,7 @@ use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
     Url, card, counted, empty, heading, hidden, identifier, minute, more, problem, sentence, table,
-    terms, text,
+    terms, text, zone_name,
 };
 
 /// The largest copy of a customer's data. The console holds a response in memory.
@@ -180,7 +180,8 @@ pub(super) async fn list(service: &dyn Service, fields: &Fields) -> Outcome<Page
         None => Markup::default(),
     };
     let content = html! {
-        (heading("Erasures", "Newest first, in UTC. A receipt contains no identifier."))
+        @let order = format!("Newest first, in {}.", zone_name());
+        (heading("Erasures", format!("{order} A receipt contains no identifier.")))
         // A post keeps the identifier out of the history of the browser.
         form.controls method="post" action=(Url::of("/erasures/preview")) {
             label.wide {
@@ -210,7 +211,9 @@ pub(super) async fn list(service: &dyn Service, fields: &Fields) -> Outcome<Page
 
 pub(super) async fn receipt(service: &dyn Service, id: &str) -> Outcome<Page> {
     let body = service.erasure(id).await?;
-    let about = html! { "Requested " (minute(&body.requested)) " UTC: " (counts(&body.counts)) };
+    let about = html! {
+        "Requested " (minute(&body.requested)) " " (zone_name()) ": " (counts(&body.counts))
+    };
     let content = html! {
         (heading(html! { "Erasure " (text(id)) }, about))
         .actions {

@@ -8,7 +8,7 @@ use maud::{Markup, html};
 use crate::layout::{Area, Page};
 use crate::view::{
     Url, card, counted, empty, heading, identifier, minute, number, sentence, spaced, table, tabs,
-    terms, text,
+    terms, text, zone_name,
 };
 
 /// The terms in findings, each with its words.
@@ -46,7 +46,7 @@ fn source(source: &SourceBody, left_out: &[LeftOutBody]) -> Markup {
         (messages(source))
         @if let Some(one) = &source.connector { (connector(one)) }
         @if !reasons.0.is_empty() {
-            (table("Left out", &["Left out because", "Times", "Last time, UTC"], reasons))
+            (table("Left out", &["Left out because", "Times", "Last time"], reasons))
         }
     };
     card(title, content)
@@ -87,7 +87,7 @@ fn connector(connector: &ConnectorBody) -> Markup {
             "at " code data-url { (connector.url) }
         }
         @if !connector.events.is_empty() {
-            (table("Events", &["Outcome", "Events at this server", "Last event, UTC"], rows))
+            (table("Events", &["Outcome", "Events at this server", "Last event"], rows))
         }
     }
 }
@@ -106,7 +106,7 @@ fn messages(source: &SourceBody) -> Markup {
     html! {
         ul.figures {
             @for (label, count) in verdicts { li { small { (label) } strong { (number(count)) } } }
-            li.wide { small { "Last message, UTC" } strong { (minute(last)) } }
+            li.wide { small { "Last message, " (zone_name()) } strong { (minute(last)) } }
         }
         @if !remarks.0.is_empty() {
             (table("Reasons and notes", &["Reason or note", "Messages", "Latest"], remarks))

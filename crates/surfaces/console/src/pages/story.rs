@@ -10,7 +10,7 @@ use super::statement::Forms;
 use crate::Viewer;
 use crate::layout::Page;
 use crate::request::{Fields, Part};
-use crate::view::{Url, incomplete, more, number, story};
+use crate::view::{Url, incomplete, more, number, story, zone_name};
 
 /// The entries of each list on the profile, at most.
 const LISTED_MAX: usize = 4;
@@ -93,7 +93,7 @@ fn entries<T>(page: StoryPage<T>, url: Url, entry: impl Fn(&T) -> Markup) -> Mar
         p.quiet {
             (number(page.total as u64)) " in all"
             @if page.part == "orders" { ", with any cancelled or unpaid ones" }
-            ". Times are in UTC."
+            ". Times are in " (zone_name()) "."
         }
         ul #items .card.rows.story { @for one in &page.entries { (entry(one)) } }
         (more(url, page.next))

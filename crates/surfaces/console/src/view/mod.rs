@@ -1,4 +1,4 @@
-//! The pieces that pages are made of. Each is a pure function from responses to markup.
+//! The pieces that pages are made of. Each is a function from responses to markup.
 
 pub(crate) mod account;
 pub(crate) mod cards;
@@ -10,6 +10,7 @@ pub(crate) mod story;
 pub(crate) mod terms;
 mod text;
 mod url;
+mod zone;
 
 pub(crate) use interaction::{changes, hit, interaction};
 pub(crate) use parts::{
@@ -20,3 +21,4 @@ pub(crate) use text::{
     time_text, value,
 };
 pub(crate) use url::Url;
+pub(crate) use zone::{in_zone, local, zone_name};

@@ -1,4 +1,4 @@
-//! Texts, numbers and times. All times are in UTC.
+//! Texts, numbers and times. All times are in the zone of the workspace.
 
 use acquaint_api::profiles::Thousandths;
 use acquaint_context::clean;
@@ -8,6 +8,7 @@ use maud::{Markup, html};
 use serde_json::Value;
 
 use super::terms::kind;
+use super::{local, zone_name};
 
 /// The characters of one value on a page, at most.
 const CHARS_MAX: usize = 2_000;
@@ -136,7 +137,7 @@ pub(crate) fn time_text(text: &str) -> Option<String> {
         return None;
     }
     Some(match text.parse::<Timestamp>() {
-        Ok(time) => format!("{} UTC", time.strftime(MINUTE_FORMAT)),
+        Ok(time) => format!("{} {}", local(time).strftime(MINUTE_FORMAT), zone_name()),
         Err(_) => {
             let midnight: Timestamp = format!("{text}T00:00Z").parse().ok()?;
             midnight.strftime(DAY_FORMAT).to_string()
@@ -145,12 +146,13 @@ pub(crate) fn time_text(text: &str) -> Option<String> {
 }
 
 fn formatted(time: &str, format: &str) -> Markup {
-    let parsed = time.parse::<Timestamp>().or_else(|_| format!("{time}T00:00Z").parse());
-    match parsed {
-        Ok(parsed) => {
-            let exact = time.contains('T').then(|| parsed.strftime("%-d %b %Y, %H:%M:%S UTC"));
-            html! { time datetime=(time) title=[exact] { (parsed.strftime(format)) } }
-        }
+    if let Ok(shown) = time.parse::<Timestamp>().map(local) {
+        let exact = format!("{} {}", shown.strftime("%-d %b %Y, %H:%M:%S"), zone_name());
+        return html! { time datetime=(time) title=(exact) { (shown.strftime(format)) } };
+    }
+    // A day is the same in every zone.
+    match format!("{time}T00:00Z").parse::<Timestamp>() {
+        Ok(midnight) => html! { time datetime=(time) { (midnight.strftime(format)) } },
         Err(_) => text(time),
     }
 }
@@ -172,6 +174,15 @@ mod tests {
         assert_eq!(["userID", "due_at", "iPhone"].map(name_text), ["user id", "due at", "iPhone"]);
         let sent = serde_json::json!({"dueAt": "2026-12-30T07:51:57.539+01:00", "paid": true});
         assert_eq!(plain(&sent), "due at: 30 Dec 2026, 06:51 UTC, paid: yes");
+    }
+
+    #[test]
+    fn times_are_in_the_zone_of_the_workspace() {
+        let zone = acquaint_profile::Zone::named("America/Los_Angeles").unwrap_or_default();
+        let shown = async { ["2026-03-01T05:00:00Z", "2026-03-01"].map(|time| day(time).0) };
+        let shown = futures::FutureExt::now_or_never(crate::view::in_zone(zone, shown));
+        let [time, whole_day] = shown.unwrap_or_default();
+        assert!(time.contains(">28 Feb 2026<") && whole_day.contains(">1 Mar 2026<"), "{time}");
     }
 
     #[test]

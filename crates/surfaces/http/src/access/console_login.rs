@@ -38,6 +38,7 @@ impl NodeAccess {
         let viewer = Viewer {
             name: caller.source.clone(),
             workspace: caller.workspace.0,
+            zone: self.node.query.zone(&caller)?,
             scopes: scopes.map(Scope::as_str).collect(),
             purpose: caller.purposes.first().cloned(),
             is_masked: caller.is_masked(),

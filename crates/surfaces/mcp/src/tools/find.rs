@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use acquaint_api::search::{CustomerMatch, Matching, SearchRequest};
 use acquaint_api::{ReadOptions, Service};
-use acquaint_context::{clean, fence};
+use acquaint_context::{Calendar, clean, fence};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -31,7 +31,8 @@ pub(super) async fn find(
     let limit = Some(limit.unwrap_or(FOUND.0).clamp(1, FOUND.1));
     let request = SearchRequest { limit, explain: true, ..SearchRequest::of_text(&query) };
     let found = service.search(&request, &ReadOptions::default()).await?;
-    let mut list: String = found.customers.iter().map(line).collect();
+    let calendar = Calendar::new(jiff::Timestamp::now(), found.time_zone.as_deref());
+    let mut list: String = found.customers.iter().map(|one| line(one, &calendar)).collect();
     for note in &found.notes {
         let _ = writeln!(list, "note: {}", clean(note, PART_CHARS_MAX));
     }
@@ -69,10 +70,10 @@ pub(super) async fn find(
     })
 }
 
-fn line(customer: &CustomerMatch) -> String {
+fn line(customer: &CustomerMatch, calendar: &Calendar) -> String {
     let mut fields: Vec<String> = customer.highlights.iter().map(|one| one.field.clone()).collect();
     fields.dedup();
-    let seen = customer.last_seen.as_deref().and_then(|time| time.get(..10));
+    let seen = customer.last_seen.as_deref().map(|time| calendar.day(time));
     let similar = resembling(customer);
     // Whoever does not have all the words as written is probably not the caller.
     let is_exact = similar.is_empty() && customer.unmatched.is_empty();
@@ -80,7 +81,7 @@ fn line(customer: &CustomerMatch) -> String {
     let parts = [
         ("", customer.names.clone()),
         ("", identifiers.take(3).cloned().collect()),
-        ("last seen ", Vec::from_iter(seen.map(str::to_owned))),
+        ("last seen ", Vec::from_iter(seen)),
         ("found by ", fields),
         ("only similar: ", similar),
         ("does not match: ", customer.unmatched.clone()),

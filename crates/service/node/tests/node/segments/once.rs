@@ -12,7 +12,13 @@ impl Shop {
     async fn found(&self, query: &str) -> usize {
         self.node.search.wait_indexed().await.unwrap();
         let request = SearchRequest { query: query.to_owned(), ..SearchRequest::default() };
-        self.node.search.search(&caller(&self.node), request).await.unwrap().customers.len()
+        self.node
+            .search
+            .search(&caller(&self.node), request, Default::default())
+            .await
+            .unwrap()
+            .customers
+            .len()
     }
 
     /// The numbers of whole evaluations, and of decided segments.

@@ -14,7 +14,7 @@ use maud::{Markup, html};
 
 use crate::layout::{Area, Page};
 use crate::request::Fields;
-use crate::view::{Url, card, heading, minute, number, problem, sentence, table, text};
+use crate::view::{Url, card, heading, minute, number, problem, sentence, table, text, zone_name};
 use words::size;
 
 /// The silence after which a node is shown as unreachable: many missed heartbeats.
@@ -49,7 +49,8 @@ fn content(cluster: &ClusterBody, layout: &Markup, workers: &[WorkerBody]) -> Ma
         ["Server", "State", "Role", "Location", "Parts led", "Address", "Version", TECHNICAL];
     let of_groups =
         ["Part", "Leader", "Changes saved", "Changes waiting", "Changes to copy", TECHNICAL];
-    let of_workers = ["Task", "State", "Since, UTC", "Errors", TECHNICAL];
+    let since = format!("Since, {}", zone_name());
+    let of_workers = ["Task", "State", since.as_str(), "Errors", TECHNICAL];
     let titled = |title, columns: &[&str], rows| card(title, table(title, columns, rows));
     html! {
         (heading("Cluster", "The servers that hold your data, as this one sees them. Each part of \

@@ -11,7 +11,7 @@ use super::{confirmed, framed, success};
 use crate::Viewer;
 use crate::layout::Page;
 use crate::request::Fields;
-use crate::view::{Url, card, counted, empty, minute, number, sentence, text};
+use crate::view::{Url, card, counted, empty, minute, number, sentence, text, zone_name};
 
 /// The earlier secret signs too for a day.
 const ROTATION: RotateKeyBody = RotateKeyBody { overlap_seconds: 86_400 };
@@ -73,7 +73,10 @@ async fn show(
         @if deliveries.is_empty() {
             (empty("Nothing has been sent yet."))
         } @else {
-            small { "The latest attempts, at most " (WEBHOOK_ATTEMPTS_MAX) ". Times are in UTC." }
+            small {
+                "The latest attempts, at most " (WEBHOOK_ATTEMPTS_MAX)
+                ". Times are in " (zone_name()) "."
+            }
         }
         ul.rows { @for one in &deliveries { (delivery(one)) } }
     };

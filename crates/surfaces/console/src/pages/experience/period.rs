@@ -6,13 +6,12 @@
 use acquaint_api::experience::{MeasureBody, MeasureQuery, PopulationQuery};
 use acquaint_api::{ReadOptions, Service};
 use jiff::civil::{Date, date};
-use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use maud::{Markup, html};
 
 use super::words;
 use crate::request::Fields;
-use crate::view::{Url, day, hidden};
+use crate::view::{Url, day, hidden, local};
 
 /// The value of `within` for a period without a start.
 const WHOLE_HISTORY: &str = "all";
@@ -72,7 +71,7 @@ pub(super) fn month_number(day: Date) -> i32 {
 }
 
 pub(super) fn today() -> Date {
-    Timestamp::now().to_zoned_datetime(TimeZone::UTC).date()
+    local(Timestamp::now()).date()
 }
 
 fn length(fields: &Fields) -> &str {

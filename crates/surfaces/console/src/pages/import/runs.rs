@@ -10,7 +10,7 @@ use super::{frame, undo};
 use crate::Viewer;
 use crate::request::Fields;
 use crate::response::Response;
-use crate::view::{Url, counted, minute, more, number, spaced, text};
+use crate::view::{Url, counted, minute, more, number, spaced, text, zone_name};
 
 /// The time after which the page reads no further part of the workspace.
 const TIME_MAX: Duration = Duration::from_secs(10);
@@ -61,7 +61,7 @@ pub(super) async fn list(
 fn row(viewer: &Viewer, run: &ImportRunBody) -> Markup {
     html! {
         li {
-            div { (minute(&run.began)) " UTC" small { "by " (text(&run.source)) } }
+            div { (minute(&run.began)) " " (zone_name()) small { "by " (text(&run.source)) } }
             .wide {
                 (counted(run.messages, "record"))
                 @if let Some(name) = &run.snapshot { " of the snapshot " code { (text(name)) } }

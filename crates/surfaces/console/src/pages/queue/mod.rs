@@ -11,7 +11,9 @@ use maud::{Markup, html};
 use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
-use crate::view::{Url, counted, duration, heading, members, minute, more, number, terms, text};
+use crate::view::{
+    Url, counted, duration, heading, members, minute, more, number, terms, text, zone_name,
+};
 pub(super) use answer::store;
 pub(super) use opt_outs::size as opt_outs_size;
 
@@ -85,7 +87,7 @@ pub(super) async fn page(
 }
 
 fn top() -> Markup {
-    heading("Queue", "The longest wait comes first. Times are in UTC.")
+    heading("Queue", format!("The longest wait comes first. Times are in {}.", zone_name()))
 }
 
 /// The tabs of the visible queues. Without a chosen name, the page is that of the opt-outs.

@@ -9,7 +9,7 @@ use super::{Outcome, read_back};
 use crate::layout::Page;
 use crate::pages::customer;
 use crate::request::Fields;
-use crate::view::{Url, empty, minute, name_text, options, spaced, text};
+use crate::view::{Url, empty, minute, name_text, options, spaced, text, zone_name};
 
 pub(crate) async fn membership(service: &dyn Service, key: &str, fields: &Fields) -> Outcome<Page> {
     let at = ReadOptions::default();
@@ -48,7 +48,7 @@ fn conditions(explained: &MembershipBody, is_restricted: bool) -> Markup {
         ul.rows { @for one in &explained.conditions { (condition(one, is_restricted)) } }
         @if let Some(time) = &explained.next_change {
             small { "Unless something new happens, this stays so until at least "
-                (minute(time)) " UTC." }
+                (minute(time)) " " (zone_name()) "." }
         }
         (bounds(&explained.bounds))
     }
@@ -65,7 +65,9 @@ fn condition(one: &ConditionBody, is_restricted: bool) -> Markup {
                         @if one.value.is_null() && is_restricted { ", or hidden from you" } ". "
                     }
                     @if one.inferred { "A language model has inferred it. " }
-                    @if let Some(time) = &one.since { "Last recorded " (minute(time)) " UTC." }
+                    @if let Some(time) = &one.since {
+                        "Last recorded " (minute(time)) " " (zone_name()) "."
+                    }
                 }
             }
             .actions {

@@ -39,7 +39,7 @@ pub(crate) static TESTS: [Test; 25] = [
     Test::new("is no", "is", Fixed(false), &[Any, Flag]),
     Test::new("is known", "exists", Fixed(true), OPTIONAL),
     Test::new("is unknown", "exists", Fixed(false), OPTIONAL),
-    Test::new("is after", "after", One(Time), TIMES),
+    Test::new("is on or after", "after", One(Time), TIMES),
     Test::new("is before", "before", One(Time), TIMES),
     Test::RECENT,
     Test::new("is in the next", "within_next", Length, TIMES),

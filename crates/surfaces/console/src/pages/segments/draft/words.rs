@@ -169,8 +169,8 @@ impl Line {
             Aspect::Earlier => format!(" at least {operand} ago"),
             Aspect::After => match first.split_once("T23:59:59.999") {
                 Some((day, _)) => format!(" after {}", value_words(&day.into())),
-                None if first.contains(':') => format!(" after {operand}"),
-                None => format!(" after the start of {operand}"),
+                None if first.contains(':') => format!(" at or after {operand}"),
+                None => format!(" on or after {operand}"),
             },
             Aspect::Before if row.has(Aspect::After) => format!(" and before {operand}"),
             Aspect::Before => format!(" before {operand}"),
