@@ -80,7 +80,7 @@ pub const SEARCH_PAGE_MAX: usize = 100;
 pub const SEARCH_PAGE_DEFAULT: usize = 20;
 /// The customers of a search or a ranking whose order a node keeps for further pages.
 pub const KEPT_ORDER_CUSTOMERS_MAX: usize = 250_000;
-/// The customers in all kept orders of searches, and again of rankings. Each takes 16 bytes.
+/// The customers in all kept orders of one kind of list. Each takes 16 bytes.
 pub const KEPT_ORDERS_CUSTOMERS_MAX: usize = 1_000_000;
 /// The number of these orders.
 pub const KEPT_ORDERS_MAX: usize = 1_000;

@@ -1,6 +1,6 @@
 //! Pages of the orders, matters or conversations of a customer.
 
-use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Disclosed, now};
@@ -9,7 +9,7 @@ use acquaint_api::story::{
     ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrdersPage, Period,
     StoryQuery,
 };
-use acquaint_api::{ErrorCode, PageToken, ProfileKey};
+use acquaint_api::{ErrorCode, KeptKey, KeptOrders, PageToken, ProfileKey};
 use acquaint_customer_view::{
     Depth, ReadContext, TimelineOptions, Told, check_page, page_size, profile_id, time, unwritten,
 };
@@ -18,6 +18,7 @@ use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Timestamp, Zone};
 use acquaint_story::{Conversation, Matter, Order};
 use bytes::Bytes;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::render::time_zone::{time_zone, zone};
 use crate::tally::{CONVERSATION, Tally};
@@ -62,14 +63,29 @@ impl Query {
         query: StoryQuery,
     ) -> Result<Bytes, Error> {
         let period = Period { from: query.from.clone(), to: query.to.clone() };
-        let request = Request::new(part, query, self.instants(caller, period)?)?;
+        let period = self.instants(caller, period)?;
+        let orders = Arc::clone(&self.story_orders);
+        let request = Request::new(part, query, period, caller.workspace.0, orders)?;
         self.usage.check_lookups(caller, 1)?;
         self.reads.read(caller, Action::ReadStory, move |context| request.json(context, &key)).await
     }
 }
 
-/// The place of an entry in its list: whether it is behind the open ones, and its latest change.
-type Place = (bool, Timestamp);
+/// The place of an entry in its list.
+struct Place {
+    /// A hash of its id and its beginning, which later steps do not change.
+    id: u64,
+    /// Whether it is behind the open ones.
+    is_behind: bool,
+    updated: Timestamp,
+}
+
+impl Place {
+    fn new(id: Option<&str>, begun: Timestamp, updated: Timestamp) -> Self {
+        let id = xxh3_64_with_seed(id.unwrap_or_default().as_bytes(), begun.0.cast_unsigned());
+        Self { id, is_behind: false, updated }
+    }
+}
 
 struct Request {
     part: StoryPart,
@@ -78,10 +94,18 @@ struct Request {
     limit: usize,
     /// The digest of the part and the filters.
     digest: u32,
+    workspace: u32,
+    orders: Arc<KeptOrders>,
 }
 
 impl Request {
-    fn new(part: StoryPart, query: StoryQuery, period: Period) -> Result<Self, Error> {
+    fn new(
+        part: StoryPart,
+        query: StoryQuery,
+        period: Period,
+        workspace: u32,
+        orders: Arc<KeptOrders>,
+    ) -> Result<Self, Error> {
         let Period { from, to } = period;
         let (states, state) = (part.states(), query.state.as_deref());
         if let Some(state) = state.filter(|state| states.split(", ").all(|known| known != *state)) {
@@ -97,7 +121,7 @@ impl Request {
         let limit = page_size(query.limit, STORY_PAGE_DEFAULT, STORY_PAGE_MAX)?;
         let (from, to) = (time("from", from.as_deref())?, time("to", to.as_deref())?);
         let period = TimelineOptions { from, to, ..TimelineOptions::default() };
-        Ok(Self { part, query, period, limit, digest })
+        Ok(Self { part, query, period, limit, digest, workspace, orders })
     }
 
     fn json(&self, context: &ReadContext<'_>, key: &ProfileKey) -> Result<Bytes, Error> {
@@ -175,8 +199,10 @@ impl Request {
 
     fn order(&self, order: Order, tally: &mut Tally) -> Option<(Place, OrderBody)> {
         let begun = order.settlement.placed.unwrap_or(order.origin.0);
-        let (place, money) = ((false, order.updated), order.settlement.clone());
+        let updated = order.updated;
+        let money = order.settlement.clone();
         let body = render::story::order(order);
+        let place = Place::new(body.id.as_deref(), begun, updated);
         self.wants(begun, body.id.as_deref(), &[body.state.as_str()]).then(|| {
             tally.add_order(&money);
             (place, body)
@@ -191,9 +217,11 @@ impl Request {
         zone: &Zone,
         tally: &mut Tally,
     ) -> Option<(Place, MatterBody)> {
-        let (place, begun) =
-            ((!matter.is_open(), matter.updated), matter.opened.unwrap_or(matter.updated));
+        let begun = matter.opened.unwrap_or(matter.updated);
+        let updated = matter.updated;
+        let is_behind = !matter.is_open();
         let body = render::story::matter(matter, disclosed, at, zone);
+        let place = Place { is_behind, ..Place::new(Some(&body.id), begun, updated) };
         let states = [body.state.as_str(), if body.overdue { "overdue" } else { "" }];
         self.wants(begun, Some(&body.id), &states).then(|| {
             tally.add(body.kind.as_str());
@@ -209,7 +237,8 @@ impl Request {
         let state = if one.ended.is_some() { "ended" } else { "open" };
         self.wants(one.started, one.id.as_deref(), &[state]).then(|| {
             tally.add(CONVERSATION);
-            ((false, one.updated), render::story::conversation(one))
+            let place = Place::new(one.id.as_deref(), one.started, one.updated);
+            (place, render::story::conversation(one))
         })
     }
 
@@ -222,28 +251,52 @@ impl Request {
     }
 
     /// The requested page of a sorted list, the number of all wanted entries, and the next token.
-    /// A token has the place of the last entry, so new entries shift no page.
+    /// Entries keep the ranks that they had at the first page, so a step that moves an order to the
+    /// front does not hide it from a later page.
     fn page<T, Body>(
         &self,
         entries: Vec<T>,
         wanted: impl FnMut(T) -> Option<(Place, Body)>,
     ) -> (Vec<Body>, usize, Option<PageToken>) {
-        let rank = |token: PageToken| (token.row[0], Reverse(token.time), token.row);
-        let (mut page, mut total, mut end, mut next) = (Vec::new(), 0, None, None);
-        let (mut last, mut equals) = (None, 0_u128);
-        for (place @ (is_behind, time), body) in entries.into_iter().filter_map(wanted) {
-            total += 1;
-            equals = if last.replace(place) == Some(place) { equals + 1 } else { 0 };
-            let mut token =
-                PageToken { query: self.digest, time: time.0, row: equals.to_be_bytes() };
-            token.row[0] = is_behind.into();
-            if page.len() == self.limit {
-                next = end;
-            } else if self.query.page.is_none_or(|start| rank(token) > rank(start)) {
-                page.push(body);
-                end = Some(token);
-            }
-        }
-        (page, total, next)
+        let (places, bodies): (Vec<_>, Vec<_>) = entries.into_iter().filter_map(wanted).unzip();
+        let (start, name) = self.query.page.map(read_token).unzip();
+        let kept = name.and_then(|name| self.orders.get(self.workspace, name));
+        let ranks = ranks(&places);
+        let rank =
+            |&(id, own): &KeptKey| kept.as_ref().and_then(|kept| kept.key(id)).unwrap_or(own);
+        let mut page = Vec::from_iter(ranks.iter().map(rank).zip(bodies));
+        page.retain(|(rank, _)| Some(*rank) > start);
+        page.sort_by_key(|(rank, _)| *rank);
+        let next = (page.len() > self.limit).then(|| {
+            let name = name.unwrap_or_else(|| self.orders.keep(self.workspace, ranks));
+            let time = page[self.limit - 1].0.cast_signed();
+            PageToken { query: self.digest, time, row: u128::from(name).to_be_bytes() }
+        });
+        let bodies = page.into_iter().take(self.limit).map(|(_, body)| body);
+        (bodies.collect(), places.len(), next)
     }
+}
+
+/// The rank of the last entry before a page, and the name of the kept order.
+fn read_token(token: PageToken) -> (u64, u64) {
+    (token.time.cast_unsigned(), u128::from_be_bytes(token.row) as u64)
+}
+
+/// A distinct id and a rising rank for each place of a sorted list. A rank has the place itself,
+/// so new entries shift no page, also on a node without the kept order.
+fn ranks(places: &[Place]) -> Vec<KeptKey> {
+    const TIME_MAX: i64 = (1 << 48) - 1;
+    let mut ids = BTreeSet::new();
+    let mut ranks = Vec::<KeptKey>::with_capacity(places.len());
+    for place in places {
+        let mut id = place.id;
+        while !ids.insert(id) {
+            id = id.wrapping_add(1);
+        }
+        // The lowest 15 bits number the entries of one time.
+        let age = (TIME_MAX - place.updated.0.clamp(0, TIME_MAX)).cast_unsigned();
+        let first = (u64::from(place.is_behind) << 63) | (age << 15);
+        ranks.push((id, ranks.last().map_or(first, |(_, last)| first.max(last + 1))));
+    }
+    ranks
 }

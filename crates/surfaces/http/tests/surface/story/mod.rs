@@ -44,6 +44,8 @@ async fn pages_have_each_order_once_while_new_ones_arrive() {
             assert_eq!(other.failure(), (400, "invalid_token".to_owned()));
         }
         surface.batch(BASIC, &[event(0, "Order Completed", json!({}))]).await;
+        // This order is among the oldest, and moves to the front.
+        surface.batch(BASIC, &[event(0, "Order Shipped", json!({"order_id": 3}))]).await;
     }
     ids.sort_unstable();
     assert_eq!(ids, Vec::from_iter(1..=150));
