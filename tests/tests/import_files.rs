@@ -49,6 +49,17 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
             assert_eq!(stopped.status.code(), Some(2), "{file}");
             flags.extend(["--new-purpose", "email_one_one"]);
         }
+        if file.ends_with("/shopify-customers.csv") {
+            flags.extend(["--map", "Accepts Email Marketing=consent.email_marketing"]);
+            flags.extend(["--map", "Accepts SMS Marketing=consent.sms_marketing"]);
+        }
+        if file.ends_with("/stripe-payments.csv") {
+            flags.extend(["--map", "id=properties.order_id"]);
+        }
+        // Its column `Newsletter` is a question once another file has granted `email_marketing`.
+        if file.ends_with("/workbook.xlsx") {
+            flags.extend(["--new-purpose", "newsletter"]);
+        }
         let first = import(&server, &file, &flags);
         let printed = first["arguments"].as_array().unwrap();
         let printed: Vec<&str> = printed.iter().map(|flag| flag.as_str().unwrap()).collect();
@@ -212,8 +223,10 @@ async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
     assert_eq!(preview["effect"]["customers"], customers);
     assert_eq!(preview["warnings"], json!([]));
 
-    let summary = import_text(&server, "list.csv", "Email,Newsletter\nada@example.com,no");
-    assert!(summary["warnings"][0].as_str().unwrap().contains("it has email_marketing"));
+    std::fs::write(server.dir().join("list.csv"), "Email,Newsletter\nada@example.com,no").unwrap();
+    let missing = import(&server, "list.csv", &["--dry-run"])["missing"].to_string();
+    assert!(missing.contains("Newsletter=consent.email_marketing"), "{missing}");
+    import(&server, "list.csv", &["--auto", "--new-purpose", "newsletter"]);
 
     std::fs::write(server.dir().join("other.csv"), format!("{header}\nc1,zoe@example.com,,"))
         .unwrap();

@@ -25,10 +25,11 @@ async fn the_invoices_of_a_crm_find_its_contacts() {
 
     let invoices = INVOICES.replace("Contact ID", "Contact");
     let as_login = import_text(&server, "i.csv", &invoices, "--dry-run --map Contact=userId");
-    assert_eq!(as_login["effect"]["customers"]["linesFound"], 0);
-    assert!(
-        as_login["warnings"].to_string().contains("as the id in `salesforce`, but 0 as the login")
-    );
+    let missing = as_login["missing"].to_string();
+    assert!(missing.contains("as the id in `salesforce`, but 0 as the login"), "{missing}");
+    let flags = "--dry-run --map Contact=userId --new-ids Contact";
+    let confirmed = import_text(&server, "i.csv", &invoices, flags);
+    assert_eq!(confirmed["effect"]["customers"]["linesFound"], 0);
     let flags = "--auto --map Contact=vendor.salesforce";
     let right = import_text(&server, "i.csv", &invoices, &format!("{flags} --dry-run"));
     assert_eq!(right["effect"]["customers"]["linesFound"], 1);
@@ -37,7 +38,7 @@ async fn the_invoices_of_a_crm_find_its_contacts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_id_that_would_find_nobody_is_a_question_or_a_warning() {
+async fn an_id_that_would_find_nobody_is_a_question() {
     let contacts = "id,name,email\n7,Ann Ash,ann@example.com\n8,Bo Elm,bo@example.com\n";
     let orders =
         "order_id,customer_id,order_date,total\n1,7,2026-03-01,9.50\n2,8,2026-03-02,5.00\n";
@@ -51,8 +52,8 @@ async fn an_id_that_would_find_nobody_is_a_question_or_a_warning() {
 
     let server = node_with(&[]).await;
     import_text(&server, "contacts.csv", contacts, "--auto");
-    let warnings = preview(&server, orders)["warnings"].to_string();
-    assert!(warnings.contains("2 of 2 ids in `customer_id` equal the trait `id`"), "{warnings}");
+    let missing = preview(&server, orders)["missing"].to_string();
+    assert!(missing.contains("2 of 2 ids in `customer_id` equal the trait `id`"), "{missing}");
     import_text(&server, "contacts.csv", contacts, "--auto --map id=vendor.erp");
     assert_eq!(first_flag(&preview(&server, orders)), "customer_id=vendor.erp");
 

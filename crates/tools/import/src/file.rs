@@ -14,6 +14,7 @@ use crate::messages::Lines;
 use crate::proposal::{Proposal, Question, SAMPLE_BYTES, Sample};
 use crate::replay::Replay;
 use crate::settings::{Format, Settings, format_of, has_ending};
+use crate::tables::workbook::LOST_ZEROS;
 use crate::tables::{Shape, Table, Unpack, is_packed, refuse_parquet};
 use crate::text::{Encoding, Source, guess_encoding, has_utf8, to_utf8};
 use crate::warnings::Warnings;
@@ -70,6 +71,9 @@ impl File {
             let (text, name) = unpack.read(source, settings.has_zeros()).map_err(|error| {
                 Error::Invalid(format!("cannot read the workbook or archive: {error}"))
             })?;
+            if settings.keeps_zeros.is_none() {
+                refuse_lost_zeros(&warnings)?;
+            }
             (source, shape.is_sheet) = (text, name.is_none());
             path = name.map_or(path, Into::into);
         }
@@ -259,6 +263,14 @@ fn encoding_question(guessed: Encoding) -> Question {
         .or("it is UTF-8, and its damaged rows are rejected", flag(UTF_8))
         .or(format!("it is `{}`", guessed.name()), flag(guessed))
         .or_text("--encoding", "", "LABEL")
+}
+
+/// The login `00123` is another customer than `123`, so the user must choose.
+fn refuse_lost_zeros(warnings: &Warnings) -> Result<(), Error> {
+    let Some(loss) = warnings.all().into_iter().find(|text| text.contains(LOST_ZEROS)) else {
+        return Ok(());
+    };
+    Err(Error::Invalid(format!("cannot import without --leading-zeros keep or drop: {loss}")))
 }
 
 /// Zero bytes are valid UTF-8, so without this error they would become a part of names and values.

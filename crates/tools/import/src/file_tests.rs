@@ -95,7 +95,7 @@ fn one_value_decides_for_the_whole_file_or_the_user_does() {
 }
 
 #[test]
-fn a_consent_has_its_polarity_or_a_warning() {
+fn a_consent_has_its_polarity_or_is_a_question() {
     for (names, cells, expected) in [
         ("Newsletter", "ja", json!({"newsletter": true})),
         ("Newsletter (yes/no)", "yes", json!({"newsletter": true})),
@@ -122,7 +122,7 @@ fn a_consent_has_its_polarity_or_a_warning() {
         assert_eq!(message["timestamp"], Value::Null, "{names}");
     }
     for text in ["id,Newsletter\n1,weekly\n", "id,Not unsubscribed\n1,yes\n"] {
-        assert!(proposal(text)[2].contains("looks like a consent"), "{text}");
+        assert!(proposal(text)[1].contains("looks like a"), "{text}");
     }
     let inverted = read("userId,consent.ads:inverted\n1,no\n", plain());
     assert_eq!(inverted[0]["context"]["consent"]["categoryPreferences"]["ads"], true);

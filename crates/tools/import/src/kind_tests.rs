@@ -79,8 +79,9 @@ fn each_event_of_a_mailer_is_known_or_asked_for() {
     };
     let expected =
         json!({"Email Opened": 2, "Email Link Clicked": 1, "Email Sent": 1, "Unsubscribed": 1});
-    assert_eq!(effect(&table("UNSUBSCRIBE"), &[])["events"], expected);
-    assert_eq!(effect(&table("wypisany"), &["wypisany=Unsubscribed"])["events"], expected);
+    assert_eq!(effect(&table("UNSUBSCRIBE"), &["traits.email"])["events"], expected);
+    let answers = ["traits.email", "wypisany=Unsubscribed"];
+    assert_eq!(effect(&table("wypisany"), &answers)["events"], expected);
     let wide =
         "email,sent_at,opened,clicked,unsubscribed\na@b.example,TIME,1,0,0\nc@d.example,TIME,1,1,1";
     let wide = effect(wide, &[]);
@@ -152,12 +153,27 @@ fn scores_without_a_name_or_a_time_are_no_contacts_in_silence() {
 }
 
 #[test]
-fn the_only_addresses_of_contacts_are_theirs_unless_they_repeat() {
-    for (addresses, is_taken) in [(6, true), (2, false)] {
-        let rows = (0..6).map(|row| format!("\n+1202555014{row},p{}@b.example", row % addresses));
-        let first = &messages(answered(&format!("telefon,zq{}", String::from_iter(rows)), &[]))[0];
-        assert_eq!(first["traits"].get("email").is_some(), is_taken, "{first}");
+fn addresses_under_an_unknown_name_are_a_question() {
+    for (cell, name) in [("p@b.example", "email"), ("+12025550142", "phone")] {
+        let table = format!("customer_id,zq\n7,{cell}");
+        for own in [name, "zq"] {
+            let first = &messages(answered(&table, &[&format!("zq=traits.{own}")]))[0];
+            assert_eq!(first["traits"], json!({own: cell}));
+        }
     }
+}
+
+#[test]
+fn an_event_that_can_be_an_order_is_a_question() {
+    let table = "user_id,event_name,event_time\n7,purchase,TIME";
+    assert_eq!(effect(table, &["Order Completed"])["events"], json!({"Order Completed": 1}));
+}
+
+#[test]
+fn an_abbreviated_zone_is_a_question() {
+    let table = "Order ID,Customer ID,Total,Date\n1,7,5,2025-01-31 14:05 CST";
+    let file = crate::guess_tests::open(table, &crate::file_tests::proposing());
+    assert_eq!(file.questions()[0].choices[0].flags[0].0, "--timezone");
 }
 
 #[test]

@@ -107,6 +107,9 @@ impl File {
         for purpose in &self.settings.new_purposes {
             add("--new-purpose", Some(purpose.clone()));
         }
+        for column in &self.settings.new_ids {
+            add("--new-ids", Some(column.clone()));
+        }
         for value in &formats.values {
             add("--value", text(value));
         }

@@ -48,6 +48,8 @@ pub struct Settings {
     pub formats: Formats,
     /// The consent purposes that the workspace need not know.
     pub new_purposes: Vec<String>,
+    /// The columns whose ids keep their target, though stored customers have them in another way.
+    pub new_ids: Vec<String>,
     /// The addresses and the domains of the company in mails.
     pub company: Vec<String>,
     /// The senders of mails who are one customer each, whatever their `Reply-To`.
@@ -79,9 +81,11 @@ impl Settings {
             ("--customer", _) => self.customers.push(value.clone()),
             ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
             ("--new-purpose", _) => self.new_purposes.push(value.clone()),
+            ("--new-ids", _) => self.new_ids.push(value.clone()),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
             ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),
             ("--encoding", _) => self.encoding = Some(encoding_of(value)?),
+            ("--odd-cells", "keep") => formats.keeps_odd_cells = Some(true),
             ("--decimal", _) => formats.decimal = Some(Decimal::parse(value)?),
             ("--timezone", _) => formats.dates.zone = Some(time_zone(value)?),
             ("--date-order", "dmy") => formats.dates.order = Some(DateOrder::DayFirst),

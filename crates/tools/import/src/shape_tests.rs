@@ -127,8 +127,6 @@ fn an_unused_column_that_looks_like_more_is_named() {
     for (name, cells, expected) in [
         ("asiakas_id", "501 502", "`asiakas_id` looks like an id"),
         ("zq", "K-1 K-2", "`zq` looks like an id"),
-        ("zq", "x@b.example y@b.example", "`zq` has email addresses"),
-        ("zq", "+442079460958 +12025550142", "`zq` has phone numbers"),
         ("zq", "9.90 12.00", "`zq` looks like an amount"),
         ("zq", "ja nein", "yes and no in `zq`"),
         ("zq", "Bern Ulm", ""),
@@ -158,7 +156,7 @@ fn rows_that_can_be_one_order_raise_the_question_of_its_id() {
     assert_eq!(orders(&table(["71", "71", "72"]), &["order_id"]), 2);
     assert_eq!(orders(&table(["71", "71", "72"]), &["properties.zq"]), 3);
     assert_eq!(orders(&table(["S1", "S1", "S1"]), &[]), 3, "the id of a shop");
-    assert!(warnings(&table(["A1", "A2", "A3"]), &[]).contains("if `zq` is their id"));
+    assert_eq!(orders(&table(["A1", "A2", "A3"]), &["zq=properties.order_id"]), 3);
     let french = "id_commande,id_client,quantite,montant,date_commande,statut\n\
                   1,7,1,5,TIME,livré\n1,7,1,6,TIME,livré\n2,7,1,8,TIME,en_cours\n3,8,1,9,TIME,retourné";
     assert_eq!(orders(french, &[]), 3);

@@ -52,6 +52,10 @@ pub(super) struct Reading {
     /// repeatable
     #[arg(long = "new-purpose", value_name = "PURPOSE")]
     new_purposes: Vec<String>,
+    /// CSV: column whose ids keep their target, although stored customers have the same ids as
+    /// another kind of identifier or as a trait; repeatable
+    #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
+    new_ids: Vec<String>,
     /// CSV: value of a column that is read as another one, for example "Status:lost=cancelled";
     /// repeatable
     #[arg(long = "value", value_name = "COLUMN:VALUE=NEW", allow_hyphen_values = true, value_parser = Assignment::of_column)]
@@ -78,7 +82,7 @@ pub(super) struct Reading {
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
     /// Workbook: what happens to the zeros of a number format such as 00000; by default keep with
-    /// --auto, otherwise drop
+    /// --auto, otherwise an error
     #[arg(long, value_name = "ACTION", value_parser = ["keep", "drop"])]
     leading_zeros: Option<String>,
     /// CSV: number of the line with the names of the columns; by default it is found
@@ -122,6 +126,7 @@ impl Reading {
             missing: self.missing,
             is_upload: false,
             new_purposes: self.new_purposes.clone(),
+            new_ids: self.new_ids.clone(),
             map: self.map.clone(),
             constants: self.constants.clone(),
             formats: Formats {

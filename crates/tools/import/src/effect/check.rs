@@ -18,6 +18,11 @@ impl File {
             self.check_purposes(service).await?;
         }
         if let Some(proposal) = &mut self.proposal {
+            let confirmed = &self.settings.new_ids;
+            // The user has said which column identifies the customers, and how.
+            if proposal.ids.iter().any(|one| confirmed.contains(&one.key)) {
+                proposal.ids.clear();
+            }
             targets::compare(proposal, service, &self.warnings).await;
         }
         Ok(())

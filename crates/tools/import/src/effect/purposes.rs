@@ -18,15 +18,16 @@ impl File {
     /// Adds a question for each unknown purpose. Without a proposal, the first one is an error.
     pub(super) async fn check_purposes(&mut self, service: &dyn Service) -> Result<(), Error> {
         let mut named = self.lines.purposes();
+        let newsletter = named.iter().find(|(_, purpose)| same_purpose(purpose, NEWSLETTER));
+        let is_confirmed =
+            self.settings.new_purposes.iter().any(|one| same_purpose(one, NEWSLETTER));
         // The name is built in, but the mails of the workspace may need another consent.
-        if named.iter().any(|(_, purpose)| same_purpose(purpose, NEWSLETTER))
+        if let Some((column, purpose)) = newsletter.filter(|_| !is_confirmed).cloned()
             && !is_granted(service, NEWSLETTER).await
             && is_granted(service, MAILING).await
         {
-            self.warnings.add(&format!(
-                "the file decides on {NEWSLETTER}, which the workspace does not seem to use (it has \
-                 {MAILING}); --map can name another"
-            ));
+            let doubt = format!("no customer grants {NEWSLETTER}, but some grant {MAILING}");
+            self.ask_about_purpose(column, &purpose, &doubt, &[MAILING.to_owned()])?;
         }
         let new = self.settings.new_purposes.iter().map(String::as_str);
         let certain = Vec::from_iter(new.chain(BUILTIN_PURPOSES));
@@ -53,15 +54,26 @@ impl File {
                     (format!("cannot check the consent `{purpose}`: {error}"), Vec::new())
                 }
             };
-            let origin = column.as_ref().map(|key| format!("`{key}`: ")).unwrap_or_default();
-            let reason = origin + &doubt;
-            let Some(proposal) = &mut self.proposal else {
-                let advice = format!("if it is a new one, add --new-purpose '{purpose}'");
-                return Err(Error::Invalid(format!("{reason}; {advice}")));
-            };
-            let column = proposal.columns.iter().find(|one| Some(&one.key) == column.as_ref());
-            proposal.questions.push(question(reason, column, &purpose, &known));
+            self.ask_about_purpose(column, &purpose, &doubt, &known)?;
         }
+        Ok(())
+    }
+
+    fn ask_about_purpose(
+        &mut self,
+        column: Option<String>,
+        purpose: &str,
+        doubt: &str,
+        known: &[String],
+    ) -> Result<(), Error> {
+        let origin = column.as_ref().map(|key| format!("`{key}`: ")).unwrap_or_default();
+        let reason = origin + doubt;
+        let Some(proposal) = &mut self.proposal else {
+            let advice = format!("if it is a new one, add --new-purpose '{purpose}'");
+            return Err(Error::Invalid(format!("{reason}; {advice}")));
+        };
+        let column = proposal.columns.iter().find(|one| Some(&one.key) == column.as_ref());
+        proposal.questions.push(question(reason, column, purpose, known));
         Ok(())
     }
 }

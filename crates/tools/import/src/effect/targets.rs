@@ -34,7 +34,7 @@ struct Better<'a> {
     found_now: usize,
 }
 
-/// Adds a question or a warning if another target would find more customers.
+/// Adds a question if another target would find more customers.
 pub(super) async fn compare(proposal: &mut Proposal, service: &dyn Service, warnings: &Warnings) {
     // Other questions come first, unless the lookups help to choose the identifier.
     if proposal.ids.is_empty() || !proposal.questions.is_empty() && !proposal.lacks_identifier {
@@ -80,8 +80,16 @@ async fn advise(
     match &better[..] {
         // The ids of a list that was imported before are its own trait.
         [] if ids[0].target.is_none() && proposal.kind == Some(Kind::Contacts) => {}
-        [] => name_equal_trait(&ids[0], service, warnings).await,
-        [best, ..] if best.column.is_given => warnings.add(&best.reason()),
+        [] => match (equal_trait(&ids[0], service).await, &ids[0].target) {
+            (Some(reason), Some(target)) if ids[0].values.iter().all(|row| row.1.is_none()) => {
+                let label = "import this table first; until then its rows make further customers";
+                let question = Question::new(reason).or(label, confirmation(&ids[0], target));
+                proposal.questions.push(question);
+            }
+            // The rows find their customers by an address, or the column identifies nobody.
+            (Some(reason), _) => warnings.add(&reason),
+            (None, _) => {}
+        },
         _ if proposal.lacks_identifier => offer_first(&better, &mut proposal.questions[0]),
         [best, ..] => proposal.questions.push(best.question()),
     }
@@ -111,10 +119,15 @@ impl Better<'_> {
         let is = |target: &str| format!("it is {}", noun(target));
         let question = Question::new(self.reason()).or(is(&self.target), self.flag(&self.target));
         match &self.column.target {
-            Some(target) => question.or(is(target), self.flag(target)),
+            Some(target) => question.or(is(target), confirmation(self.column, target)),
             None => question.or("it is another id", self.flag(&self.column.plain)),
         }
     }
+}
+
+/// The flags with which a column keeps its target, whatever the workspace has.
+fn confirmation(column: &IdColumn, target: &str) -> [(&'static str, String); 2] {
+    [("--map", format!("{}={target}", column.key)), ("--new-ids", column.key.clone())]
 }
 
 /// Puts the targets that find customers before the other choices of an identifier.
@@ -196,9 +209,9 @@ async fn stored_targets(service: &dyn Service) -> BTreeSet<String> {
     systems.map(|system| format!("vendor.{system}")).chain([LOGIN.to_owned()]).collect()
 }
 
-/// Warns if stored customers have the ids as a trait, which no row can find.
-async fn name_equal_trait(column: &IdColumn, service: &dyn Service, warnings: &Warnings) {
-    let Ok(catalog) = service.catalog(&ReadOptions::default()).await else { return };
+/// The doubt if stored customers have the ids as a trait, which no row can find.
+async fn equal_trait(column: &IdColumn, service: &dyn Service) -> Option<String> {
+    let catalog = service.catalog(&ReadOptions::default()).await.ok()?;
     let is_id = |name: &str| {
         let is_of_account = WORDS.patterns.account_id.is_in(name);
         WORDS.patterns.id.is_in(name) && !is_of_account
@@ -211,7 +224,7 @@ async fn name_equal_trait(column: &IdColumn, service: &dyn Service, warnings: &W
         let found = found.map_or(0, |body| body.total as usize).min(ids.len());
         if found * IDS_PER_FIND >= ids.len() {
             let target = column.target.as_deref().unwrap_or("the target that you choose here");
-            return warnings.add(&format!(
+            return Some(format!(
                 "{found} of {} ids in `{}` equal the trait `{}` of stored customers, which \
                  identifies nobody; to join them, import their table again, and map it to {target}",
                 ids.len(),
@@ -220,4 +233,5 @@ async fn name_equal_trait(column: &IdColumn, service: &dyn Service, warnings: &W
             ));
         }
     }
+    None
 }

@@ -15,6 +15,7 @@ use super::draft::{Draft, object};
 use super::formats::Formats;
 use super::orders::Outcome;
 use super::vendor_ids::vendor_id;
+use super::words::WORDS;
 use crate::values::{cells, numbers, secrets};
 
 const MEMBERS: [&str; 10] = [
@@ -77,7 +78,7 @@ enum Kind {
     List,
     /// Yes refuses a consent, and no grants it.
     Inverted,
-    /// Every value but no is an opt-out.
+    /// Every value but no is an opt-out, a refund or a cancellation.
     Any,
     /// An opt-out of several purposes, with commas between them.
     Each,
@@ -100,6 +101,7 @@ impl FromStr for Target {
             Some((path, "list")) => (path, Kind::List),
             Some((path, "inverted")) if path.starts_with("consent.") => (path, Kind::Inverted),
             Some((path, "any")) if path.starts_with("optout.") => (path, Kind::Any),
+            Some((path @ ("order.refunded" | "order.cancelled"), "any")) => (path, Kind::Any),
             Some((path, "each")) if path.starts_with("optout.") => (path, Kind::Each),
             Some((_, other)) => {
                 return Err(format!(
@@ -127,7 +129,7 @@ impl FromStr for Target {
             | ["mailing", "bounced" | "opened" | "clicked" | "sms"] => (at(&parts), Kind::Bool),
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
             ["item", "price" | "quantity" | "total"]
-            | ["order", "refunded"]
+            | ["order", "refunded" | "discount"]
             | ["ticket", "score" | "minutes" | "hours" | "days"]
             | ["ticket", "reply_seconds" | "reply_minutes" | "reply_hours" | "reply_days"] => {
                 (at(&parts), Kind::Number)
@@ -343,6 +345,11 @@ impl Target {
                     .try_for_each(|one| consents::opt_out(message, one.trim(), Value::Null)),
                 _ => consents::opt_out(message, purpose, Value::Null),
             },
+            Destination::Path(_) if self.kind == Kind::Any => match is_nothing(text) {
+                true => Ok(()),
+                false if self.is_at(&["order", "refunded"]) => Outcome::Refunded.put(message),
+                false => Outcome::Cancelled.put(message),
+            },
             Destination::Path(_) if self.is_outcome() => text.parse::<Outcome>()?.put(message),
             Destination::Path(path) => {
                 let kind = if self.is_time() { Kind::Time } else { self.kind };
@@ -460,6 +467,17 @@ pub(crate) fn boolean(text: &str) -> Option<bool> {
         }
         _ => None,
     }
+}
+
+/// Whether a cell says that its order has no refund, cancellation or discount.
+pub(crate) fn is_nothing(text: &str) -> bool {
+    let mut digits = text.matches(char::is_numeric).peekable();
+    let is_zero = digits.peek().is_some() && digits.all(|digit| digit == "0");
+    let first_word = text.split([' ', '_', '-']).next().unwrap_or_default();
+    // `Not returned` denies a loss, and `Not delivered` is the reason for one.
+    let is_denial = ["no", "not"].iter().any(|word| word.eq_ignore_ascii_case(first_word))
+        && WORDS.patterns.loss.is_in(text);
+    is_zero || is_denial || boolean(text) == Some(false)
 }
 
 #[cfg(test)]

@@ -90,8 +90,18 @@ pub(crate) struct Layout {
     pub(super) vendor: Option<Vendor>,
     pub(crate) values: BTreeMap<String, BTreeMap<String, String>>,
     pub(crate) skips: BTreeMap<String, Names>,
-    pub(crate) warnings: BTreeMap<String, String>,
+    pub(crate) doubts: BTreeMap<String, Doubt>,
     columns: BTreeMap<String, Names>,
+}
+
+/// A question on a column of a system's export.
+#[derive(Deserialize)]
+pub(crate) struct Doubt {
+    /// The values that raise it.
+    pub(crate) when: Names,
+    pub(crate) reason: String,
+    /// The answers, each with the target that it gives to the column.
+    pub(crate) choices: Vec<(String, String)>,
 }
 
 /// The place of a system's own ids of customers.

@@ -1,7 +1,7 @@
 //! One order from the rows of its items.
 //!
 //! - The values of the order may be in one of its rows, or in all.
-//! - Without a total of its own, it has the sum of its items.
+//! - Without a total of its own, it has the sum of its items, less the discounts.
 //! - A refund, a cancellation, the shipping and the delivery are further events.
 //! - The status is newer than the dates beside it.
 
@@ -12,6 +12,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Members, object};
+use super::item_sum;
 use super::words::WORDS;
 
 pub(crate) const ORDER_EVENT: &str = "Order Completed";
@@ -84,18 +85,14 @@ pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
         order.latest.append(&mut row.latest);
         merge(&mut order.message, row.message, &mut order.remarks)?;
     }
+    let discount = order.message.get("order").and_then(|steps| steps.get("discount")).cloned();
     let properties = object(&mut order.message, "properties")?;
-    if !AMOUNTS.iter().any(|name| properties.contains_key(*name)) {
-        let amounts: Vec<f64> = products.iter().filter_map(amount).collect();
-        if amounts.len() < products.len() {
-            order.remarks.push("an item has no price, and is not in the total".to_owned());
-        }
-        if !amounts.is_empty() {
-            // Amounts are exact to a millionth.
-            let millionths: f64 = amounts.iter().map(|amount| (amount * 1e6).round()).sum();
-            properties.insert("revenue".to_owned(), json!(millionths / 1e6));
-        }
+    if !AMOUNTS.iter().any(|name| properties.contains_key(*name))
+        && let Some(sum) = item_sum::of(&products, discount.as_ref(), &mut order.remarks)?
+    {
+        properties.insert("revenue".to_owned(), json!(sum));
     }
+    properties.extend(discount.map(|discount| ("discount".to_owned(), discount)));
     let (count, mut bytes) = (products.len(), 0);
     products.retain(|product| {
         bytes += product.to_string().len() + 1;
@@ -110,11 +107,6 @@ pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
     }
     add_steps(&mut order)?;
     Ok(order)
-}
-
-fn amount(item: &Value) -> Option<f64> {
-    let quantity = item.get("quantity").map_or(Some(1.0), Value::as_f64);
-    item["total"].as_f64().or_else(|| Some(item["price"].as_f64()? * quantity?))
 }
 
 fn merge(into: &mut Members, row: Members, remarks: &mut Vec<String>) -> Result<(), String> {

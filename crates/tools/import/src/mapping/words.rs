@@ -103,6 +103,8 @@ pub(crate) struct Patterns {
     pub(crate) credit_id: Pattern,
     pub(crate) loss: Pattern,
     pub(crate) discount: Pattern,
+    pub(crate) quantity: Pattern,
+    pub(crate) partial_refund: Pattern,
     pub(crate) money: Pattern,
     pub(crate) plan: Pattern,
     pub(crate) refusals: Pattern,

@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 
 use super::Planner;
-use super::question::{Question, map};
-use super::sample::{Column, is_date};
+use super::question::{Question, map, skip};
+use super::sample::{Column, is_date, number};
 use crate::mapping::{Kind, Target, WORDS, boolean, comparable, member};
 use crate::settings::Flag;
 use crate::values::cells;
@@ -47,16 +47,28 @@ impl<'a> Planner<'a> {
         }
         self.map_phone_country();
         self.map_consents(file);
+        self.ask_about_layout();
         self.map_time();
         if let Some(times) = self.column("timestamp").filter(|_| self.kind != Kind::Contacts) {
-            self.warn_of_gap(times, "count for today");
+            self.check_undated(times);
         }
         self.advise_on_accounts();
         self.ask_for_order_id();
         self.doubt = self.doubt_contacts();
         self.name_unread_columns();
+        let unread = self.unmapped();
         self.map_rest();
         self.redact_secrets();
+        // An answer can keep the target of its column, so that must be complete.
+        for (index, column) in unread.into_iter().filter(|(_, one)| !one.name.is_empty()) {
+            if self.layouts.known(&column.name).is_none_or(|one| one.target.starts_with("traits")) {
+                self.ask_about_consent(index, column);
+            }
+            self.ask_about_address(index, column);
+            if self.kind.has_money() {
+                self.ask_about_money(index, column);
+            }
+        }
     }
 
     /// The unmapped columns with known names and their targets, the best first.
@@ -74,7 +86,7 @@ impl<'a> Planner<'a> {
         own.map(|(index, _)| (index, &self.sample.columns[index])).collect()
     }
 
-    /// Adds the translations and the warnings that the layouts have for the targets in use.
+    /// Adds the translations that the layouts have for the targets in use.
     fn apply_layouts(&mut self) {
         for layout in Vec::from_iter(self.layouts.all()) {
             for (target, translations) in &layout.values {
@@ -85,10 +97,19 @@ impl<'a> Planner<'a> {
                     }
                 }
             }
-            for (target, text) in &layout.warnings {
-                if let Some(column) = self.guessed(target) {
-                    self.warnings.add(&format!("`{}`: {text}", column.name));
+        }
+    }
+
+    /// Asks what the export of a system leaves open.
+    fn ask_about_layout(&mut self) {
+        for (target, doubt) in &self.layouts.first().doubts {
+            let Some(column) = self.guessed(target) else { continue };
+            if column.values().any(|value| doubt.when.position(&comparable(value)).is_some()) {
+                let mut question = Question::new(format!("`{}`: {}", column.name, doubt.reason));
+                for (label, target) in &doubt.choices {
+                    question = question.or(label.as_str(), [map(column, target)]);
                 }
+                self.questions.push(question);
             }
         }
     }
@@ -104,7 +125,8 @@ impl<'a> Planner<'a> {
             return;
         }
         let mut dated = self.unmapped();
-        dated.retain(|(_, column)| column.has_dates());
+        let is_of_loss = |name: &str| self.kind.has_money() && WORDS.patterns.loss.is_in(name);
+        dated.retain(|(_, column)| column.has_dates() && !is_of_loss(&column.name));
         // A purchase can precede a ticket, and the due day a payment.
         let may_follow = matches!(self.kind, Kind::Tickets | Kind::Payments);
         if let Some(earliest) = self.earliest_time().filter(|_| !may_follow) {
@@ -135,17 +157,37 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Names the first row that lacks a value, also in the other rows of its order.
+    /// An order without a time would be revenue of today.
+    fn check_undated(&mut self, times: &Column) {
+        let is_guess = self.kind.has_money() && self.guessed("timestamp").is_some();
+        let Some(line) = self.first_gap(times).filter(|_| is_guess) else {
+            return self.warn_of_gap(times, "count for today");
+        };
+        let mut question = Question::new(format!("`{}` has no value in line {line}", times.name))
+            .or("such orders count for today", [map(times, "timestamp")]);
+        // The further rows of an order need no time of their own.
+        if self.orders.is_empty() {
+            question =
+                question.or("leave such rows out", [map(times, "timestamp"), skip(times, "")]);
+        }
+        self.questions.push(question);
+    }
+
     pub(super) fn warn_of_gap(&self, column: &Column, consequence: &str) {
-        let is_filled = |line: &u64| column.at(*line).is_some();
-        let filled_orders = self.orders.iter().filter(|lines| lines.iter().any(is_filled));
-        let covered: HashSet<&u64> = filled_orders.flatten().collect();
-        let mut lines = self.sample.columns[0].cells.iter().map(|(line, _)| line);
-        if let Some(line) = lines.find(|line| !is_filled(line) && !covered.contains(line)) {
+        if let Some(line) = self.first_gap(column) {
             let name = &column.name;
             self.warnings
                 .add(&format!("`{name}` has no value in line {line}: such rows {consequence}"));
         }
+    }
+
+    /// The first row that lacks a value, also in the other rows of its order.
+    fn first_gap(&self, column: &Column) -> Option<u64> {
+        let is_filled = |line: &u64| column.at(*line).is_some();
+        let filled_orders = self.orders.iter().filter(|lines| lines.iter().any(is_filled));
+        let covered: HashSet<&u64> = filled_orders.flatten().collect();
+        let mut lines = self.sample.columns[0].cells.iter().map(|(line, _)| *line);
+        lines.find(|line| !is_filled(line) && !covered.contains(line))
     }
 
     /// Makes a trait or a property of each remaining column.
@@ -159,10 +201,7 @@ impl<'a> Planner<'a> {
                 self.assign(index, "-");
                 continue;
             }
-            let target = self.assign_other(index, column.kind());
-            if self.layouts.known(&column.name).is_none_or(|one| one.target.starts_with("traits")) {
-                self.warn_of_consent(column, &target);
-            }
+            self.assign_other(index, column.kind());
         }
     }
 
@@ -175,6 +214,30 @@ impl<'a> Planner<'a> {
     /// The flag that keeps a column under a name that has no meaning.
     pub(super) fn as_plain(&self, column: &Column) -> Flag {
         map(column, &self.plain_target(column))
+    }
+
+    /// The flags that confirm the target of a trait or a property, so that its messages stay.
+    pub(super) fn as_it_is(&self, index: usize) -> Vec<Flag> {
+        let column = &self.sample.columns[index];
+        let target = self.targets[index].as_deref().unwrap_or("-");
+        // These members of an item lower its amount.
+        let target = target.replacen("item.discount", "item.file_discount", 1);
+        let has_odd_cells = match column.kind() {
+            ":bool" => column.values().any(|value| boolean(value).is_none()),
+            ":number" => column.values().any(|value| number(value).is_none()),
+            ":date" | ":time" => !column.values().all(is_date),
+            _ => false,
+        };
+        let keeps = has_odd_cells.then(|| ("--odd-cells", "keep".to_owned()));
+        [map(column, &target)].into_iter().chain(keeps).collect()
+    }
+
+    /// Whether the answer to an open question can give the column a target.
+    pub(super) fn is_asked(&self, column: &Column) -> bool {
+        let start = format!("{}=", column.key);
+        let choices = self.questions.iter().flat_map(|question| &question.choices);
+        let mut flags = choices.flat_map(|choice| &choice.flags);
+        flags.any(|(flag, value)| *flag == "--map" && value.starts_with(&start))
     }
 
     pub(super) fn plain_target(&self, column: &Column) -> String {
@@ -254,10 +317,7 @@ impl<'a> Planner<'a> {
                 if column.mostly(|value| {
                     value.starts_with(char::is_alphabetic) && boolean(value).is_some()
                 }) {
-                    return self.warnings.add(&format!(
-                        "`{}` has yes and no; if it is a consent, map it to consent.<purpose>",
-                        column.name
-                    ));
+                    return self.ask_about_channel(column, target == "traits.phone");
                 }
                 let namespace = target.trim_start_matches("traits.");
                 let has_lists =

@@ -1,17 +1,16 @@
 //! The columns that are consents, by their names and values.
 //!
-//! A column that looks like a consent and gets no such target has a warning.
+//! A column that looks like a consent and gets no such target is a question.
 
 use acquaint_profile::MARKETING;
 
 use super::question::{Question, constant, map, translation};
 use super::sample::{Column, FEW, is_date};
-use super::statuses::unknown_question;
+use super::statuses::{question_on_values, unknown_question};
 use super::{Planner, path};
 use crate::mapping::consents::{Answer, is_opt_out_word};
 use crate::mapping::{Kind, WORDS, comparable, is_code, member};
 use crate::values::cells::{is_missing, list};
-use crate::warnings::excerpt;
 
 /// The purpose of a subscription that names none.
 pub(crate) const MAILING: &str = "email_marketing";
@@ -197,49 +196,95 @@ impl<'a> Planner<'a> {
         let Some(grant) = &self.layouts.first().grant else { return };
         let target = format!("consent.{}", grant.purpose);
         let is_other = |column: &Column| grant.unless.position(&comparable(&column.name)).is_some();
-        if self.has(&target) {
+        let grants_only = format!("optin.{}", grant.purpose);
+        if self.has(&target) || self.has(&grants_only) {
             return;
         }
         if comparable(file).starts_with(&grant.file) {
             self.constant(&target, "yes");
         } else if !self.sample.columns.iter().any(is_other) {
-            self.warnings.add(&format!(
-                "no consent is granted, since the name of the file does not begin with `{}`; if all \
-                 rows have it, add --constant {target}=yes",
-                grant.file
-            ));
+            let reason = format!("the name of the file does not begin with `{}`", grant.file);
+            let question = Question::new(reason)
+                .or(format!("all rows have granted {}", grant.purpose), [constant(&target, "yes")])
+                .or("the file grants nothing", [constant(&grants_only, "no")]);
+            self.questions.push(question);
         }
     }
 
-    /// Warns if a column that has become a trait or property looks like a consent.
-    pub(super) fn warn_of_consent(&mut self, column: &Column, target: &str) {
+    /// Asks about a column with the name of an address, which has yes and no.
+    pub(super) fn ask_about_channel(&mut self, column: &Column, is_phone: bool) {
+        let named = purpose(&column.name).filter(|one| one == "whatsapp_marketing");
+        let purposes = match &named {
+            Some(purpose) => vec![purpose.as_str()],
+            None if is_phone => vec!["sms_marketing", "phone_marketing"],
+            None => vec![MAILING],
+        };
+        let mut question = Question::new(format!("`{}` has yes and no", column.name));
+        for purpose in purposes {
+            let flag = map(column, &format!("consent.{purpose}"));
+            question = question.or(format!("it is the consent to {purpose}"), [flag]);
+        }
+        self.questions.push(question.or("it is no consent", [self.as_plain(column)]));
+    }
+
+    /// Asks if a column that has become a trait or a property can be a consent.
+    pub(super) fn ask_about_consent(&mut self, index: usize, column: &'a Column) {
+        let (name, patterns) = (&column.name, &WORDS.patterns);
+        let is_id = is_code(name) || patterns.id.is_in(name);
+        let looks = patterns.consent.is_in(name) || is_refusal(name) || has_subscriptions(column);
+        let is_empty = column.values().next().is_none();
+        if !looks || is_empty && self.sample.is_whole || self.is_asked(column) {
+            return;
+        }
+        let question = match is_refusal(name) {
+            _ if is_empty => None,
+            true => self.opt_out_question(column, is_id),
+            false if is_id => None,
+            false => self.consent_question(column),
+        };
+        match question {
+            Some(one) => self.questions.push(one.or("it is no consent", self.as_it_is(index))),
+            None if is_id => {}
+            None => self.warnings.add(&format!("`{name}` is about a consent, and decides none")),
+        }
+    }
+
+    fn opt_out_question(&self, column: &Column, is_id: bool) -> Option<Question> {
         let name = &column.name;
-        if is_refusal(name)
-            && !WORDS.patterns.detail.is_in(name)
-            && !column.cells.is_empty()
-            && column.is_category()
-        {
-            let question =
-                Question::new(format!("`{name}` looks like an opt-out, but cannot be read as one"))
-                    .or(
-                        "each value but no is a refusal",
-                        [map(column, &format!("optout.{}:any", channel(name)))],
-                    )
-                    .or("it refuses nothing", [map(column, target)]);
-            self.questions.push(question);
+        // The reason of an opt-out is its only trace, unless another column decides.
+        let is_detail = WORDS.patterns.detail.is_in(name) || is_id && !column.is_category();
+        let has_decisions =
+            self.has("consent.") || self.has("optout.") || self.kind == Kind::Mailings;
+        let flag = map(column, &format!("optout.{}:any", channel(name)));
+        (!is_detail || !has_decisions).then(|| {
+            Question::new(format!("`{name}` looks like an opt-out, but cannot be read as one"))
+                .or("each value but no is a refusal", [flag])
+        })
+    }
+
+    /// `None` for a column that describes a consent, or that has plans, amounts or free texts.
+    fn consent_question(&self, column: &'a Column) -> Option<Question> {
+        let name = &column.name;
+        let is_plan = ["subscri", "abonn"].iter().any(|word| comparable(name).contains(word))
+            && column.values().all(|value| Answer::of(value).is_err());
+        let is_other =
+            WORDS.patterns.detail.is_in(name) || column.has_dates() || column.has_amounts();
+        if is_plan || is_other || !column.is_category() {
+            return None;
         }
-        let looks =
-            WORDS.patterns.consent.is_in(name) || is_refusal(name) || has_subscriptions(column);
-        let is_id = is_code(name) || WORDS.patterns.id.is_in(name);
-        if looks && !is_id && !(column.cells.is_empty() && self.sample.is_whole) {
-            let odd = column.values().find(|value| Answer::of(value).is_err());
-            let odd = odd.map(|value| format!(" has values such as `{}`, and", excerpt(value)));
-            self.warnings.add(&format!(
-                "`{name}` looks like a consent, but{} becomes {target}; if it is one, map it to \
-                 consent.<purpose> or optout.<purpose>",
-                odd.unwrap_or_default()
-            ));
-        }
+        let mut unknown = self.untranslated(column);
+        unknown.retain(|value| Answer::of(value).is_err() && !is_missing(value));
+        let purpose = purpose(name).unwrap_or_else(|| MAILING.to_owned());
+        let target = map(column, &format!("consent.{purpose}"));
+        let meanings = [("grants", "yes"), ("refuses", "refused"), ("says nothing about", "")];
+        let question = question_on_values(column, &unknown, |value| {
+            meanings.iter().fold(unknown_question(column, value), |question, (verb, new)| {
+                let flags = [target.clone(), translation(column, value, new)];
+                question.or(format!("it {verb} the consent `{purpose}`"), flags)
+            })
+        })?;
+        let reason = format!("`{name}` looks like a consent, but {}", question.reason);
+        Some(Question { reason, ..question })
     }
 }
 

@@ -52,12 +52,12 @@ impl<'a> Planner<'a> {
             if has_revenue || self.has(OF_ORDER) && !self.formats.values.is_empty() {
                 self.translate(events, value, event);
                 self.warnings.add(&format!("`{value}` in `{name}` is read as {event}"));
-            } else if amounts.is_empty() {
-                self.warnings.add(&format!(
-                    "`{value}` in `{name}` is no {noun}; --value can read it as {event}"
-                ));
             } else {
                 let mut question = Question::new(format!("`{value}` in `{name}` can be {event}"));
+                if amounts.is_empty() {
+                    let flags = [translation(events, value, event)];
+                    question = question.or(format!("each row is one {noun}"), flags);
+                }
                 for (_, amount) in &amounts {
                     let flags = [translation(events, value, event), map(amount, OF_ORDER)];
                     question =

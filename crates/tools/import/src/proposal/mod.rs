@@ -6,6 +6,7 @@
 //! - The name of a column decides the target, and the values decide the type.
 //! - A column with an unknown name becomes a trait or a property, so that none is forgotten.
 //! - A doubt about a person, a consent or money is a question. Any other assumption is a warning.
+//!   Each answer is a flag, so a column that the user has mapped raises no question on its meaning.
 //! - One odd cell does not change the meaning of its column.
 
 mod answers;
@@ -26,6 +27,7 @@ mod shapes;
 mod statuses;
 mod tickets;
 mod totals;
+mod unread_money;
 
 use self::sample::Column;
 use crate::mapping::{Assignment, Formats, Kind, Layouts, Mapping, Target};

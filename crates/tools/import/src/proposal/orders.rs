@@ -1,13 +1,16 @@
 //! The amounts of orders and payments: their column, unit, sign and currency.
 
+use std::collections::BTreeSet;
+
 use acquaint_profile::Currency;
 
 use super::Planner;
-use super::question::{Question, constant, map};
+use super::question::{Question, constant, map, skip, translation};
 use super::sample::{Column, number};
 use super::totals::{self, OF_ITEM, OF_ORDER};
 use crate::mapping::orders::{ORDER_EVENT, REFUND_EVENT};
-use crate::mapping::{Kind, WORDS, boolean, member};
+use crate::mapping::{Kind, WORDS, member};
+use crate::values::cells::is_missing;
 use crate::values::numbers::currency;
 use crate::warnings::excerpt;
 
@@ -22,6 +25,8 @@ const AMOUNTS: [&str; 6] = [
 ];
 /// The targets that have the unit of the amount.
 const MONEY: [&str; 4] = ["properties.revenue", "item.total", "item.price", "order.refunded"];
+/// The credit notes that one answer can leave out.
+const SKIPS_MAX: usize = 100;
 
 impl<'a> Planner<'a> {
     pub(super) fn map_orders(&mut self) {
@@ -35,13 +40,13 @@ impl<'a> Planner<'a> {
         self.group_rows();
         self.map_amounts();
         self.check_credit_notes();
+        self.check_credit_ids();
         match self.amount() {
             Some(amount) => {
                 self.check_unit(amount);
                 self.check_sign(amount);
                 self.warn_of_gap(amount, "have no amount");
                 self.check_currency(amount);
-                self.name_unread_money();
             }
             None if !self.questions.is_empty() => {}
             None => self
@@ -55,7 +60,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn amount(&self) -> Option<&'a Column> {
+    pub(super) fn amount(&self) -> Option<&'a Column> {
         AMOUNTS.iter().find_map(|target| self.column(target))
     }
 
@@ -100,7 +105,8 @@ impl<'a> Planner<'a> {
             let has_cents = column.mostly(|value| value.contains(['.', ',']));
             let (name, patterns) = (&column.name, &WORDS.patterns);
             let is_money = patterns.money.is_in(name);
-            column.kind() == ":number" && (is_money || has_cents && !patterns.discount.is_in(name))
+            let is_other = patterns.discount.is_in(name) || patterns.quantity.is_in(name);
+            column.kind() == ":number" && (is_money || has_cents && !is_other)
         });
         if candidates.is_empty() {
             return;
@@ -158,16 +164,36 @@ impl<'a> Planner<'a> {
                 .or("they are orders", [constant("event", ORDER_EVENT)]);
             self.questions.push(question);
         }
-        if let Some(ids) = self.column("properties.order_id")
-            && let Some(id) = ids.values().find(|id| patterns.credit_id.is_in(id))
-            && !self.has("order.outcome")
-        {
-            self.warnings.add(&format!(
-                "`{id}` in `{}` looks like a credit note; it counts as an order unless its amount \
-                 is negative",
-                ids.name
-            ));
+    }
+
+    /// A credit note with a positive amount would count as an order.
+    fn check_credit_ids(&mut self) {
+        let Some(ids) = self.guessed("properties.order_id") else { return };
+        let signed = [self.amount(), self.column("item.quantity")];
+        let is_negative = |line: u64| {
+            let mut cells = signed.iter().flatten().filter_map(|column| column.at(line));
+            cells.any(|cell| number(cell).is_some_and(|one| one < 0.0))
+        };
+        let credits = ids
+            .cells
+            .iter()
+            .filter(|(line, id)| WORDS.patterns.credit_id.is_in(id) && !is_negative(*line));
+        let credits = BTreeSet::from_iter(credits.map(|(_, id)| id.as_str()));
+        let has_refunds = self.constants.iter().any(|one| one.target() == REFUND_EVENT);
+        let Some(first) = credits.first().filter(|_| !has_refunds && !self.has("order.outcome"))
+        else {
+            return;
+        };
+        let mut question = Question::new(format!(
+            "`{}` in `{}` looks like a credit note, but its amount is not negative",
+            excerpt(first),
+            ids.name
+        ))
+        .or("such rows are orders", [map(ids, "properties.order_id")]);
+        if credits.len() <= SKIPS_MAX && self.sample.is_whole {
+            question = question.or("leave such rows out", credits.iter().map(|id| skip(ids, id)));
         }
+        self.questions.push(question);
     }
 
     fn check_sign(&mut self, amount: &'a Column) {
@@ -197,13 +223,12 @@ impl<'a> Planner<'a> {
         if let Some(code) = currency(&amount.name.to_uppercase()) {
             self.constant("properties.currency", code);
         }
-        let odd = match self.column("properties.currency") {
-            Some(codes) => codes.values().find(|code| Currency::parse(code).is_none()),
-            None if self.has("properties.currency") => None,
-            None => amount.values().find(|one| currency(one).is_none()),
-        };
-        let Some(odd) = odd else { return };
-        if self.has("properties.currency") || amount.values().any(|one| currency(one).is_some()) {
+        if let Some(codes) = self.column("properties.currency") {
+            return self.ask_for_currency(codes);
+        }
+        let odd = amount.values().find(|one| currency(one).is_none());
+        let Some(odd) = odd.filter(|_| !self.has("properties.currency")) else { return };
+        if amount.values().any(|one| currency(one).is_some()) {
             self.warnings
                 .add(&format!("`{}` names no currency: such orders have none", excerpt(odd)));
         } else {
@@ -213,30 +238,15 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Names the columns that look as if they change revenue, and do not.
-    fn name_unread_money(&self) {
-        let is_computed = !self.has(OF_ORDER) && !self.has(OF_ITEM);
-        let is_nothing = |value: &str| number(value) == Some(0.0) || boolean(value) == Some(false);
-        for (_, column) in self.unmapped() {
-            let (name, patterns) = (&column.name, &WORDS.patterns);
-            if column.values().all(is_nothing) {
-                continue;
-            }
-            if patterns.loss.is_in(name) {
-                self.warnings.add(&format!(
-                    "`{name}` does not change revenue; order.refunded reads an amount, and \
-                     order.outcome a status"
-                ));
-            } else if is_computed
-                && (patterns.discount.is_in(name)
-                    || patterns.money.is_in(name)
-                    || column.has_amounts())
-                && column.kind() == ":number"
-            {
-                self.warnings.add(&format!(
-                    "revenue is price times quantity, and `{name}` does not change it"
-                ));
-            }
-        }
+    /// Orders with `Euro` would be in no total of `EUR`.
+    fn ask_for_currency(&mut self, codes: &'a Column) {
+        let mut unknown = self.untranslated(codes);
+        unknown.retain(|code| Currency::parse(code).is_none() && !is_missing(code));
+        let Some(code) = unknown.first() else { return };
+        let reason = format!("`{}` in `{}` is no code of a currency", excerpt(code), codes.name);
+        let question = Question::new(reason)
+            .or("such orders have no currency", [translation(codes, code, "")])
+            .or_text("--value", &format!("{}:{code}=", codes.key), "CODE");
+        self.questions.push(question);
     }
 }

@@ -20,16 +20,6 @@ impl<'a> Planner<'a> {
         for (index, column) in self.named("customer") {
             self.map_customer(index, column);
         }
-        if let [(index, column)] = self.addresses()[..]
-            // The address of an owner or an agent would repeat.
-            && (!self.has_any(Target::is_identifier)
-                || self.kind == Kind::Contacts && !self.has("traits.email") && column.is_own_in_each_row())
-            && self.kind != Kind::Tickets
-            && !WORDS.patterns.stranger.is_in(&column.name)
-        {
-            self.warnings.add(&format!("`{}` is taken for the customer's email", column.name));
-            self.assign(index, "traits.email");
-        }
         if let Some(login) = self.guessed("userId") {
             self.check_login(login);
         } else if let [(_, id), ..] = self.named("id")[..]
@@ -102,19 +92,11 @@ impl<'a> Planner<'a> {
         ));
     }
 
-    /// A column such as `Customer` has addresses, numbers or names.
+    /// A column such as `Customer` has addresses or names. Its numbers can be of any system.
     fn map_customer(&mut self, index: usize, column: &Column) {
-        let is_number =
-            |value: &str| value.contains(char::is_numeric) && !value.contains([' ', '+']);
         if column.mostly(is_address) {
             if !self.has("traits.email") {
                 self.assign(index, "traits.email");
-            }
-        } else if column.mostly(is_number) {
-            // A help desk numbers its own users.
-            if self.kind != Kind::Tickets && !self.has_any(Target::is_identifier) {
-                self.warnings.add(&format!("`{}` is taken for the customer's login", column.name));
-                self.assign(index, "userId");
             }
         } else if column.mostly(|value| value.contains(' ')) && self.has_any(Target::is_identifier)
         {
@@ -129,12 +111,6 @@ impl<'a> Planner<'a> {
             && self.kind == Kind::Subscriptions
             && column.mostly(|value| value.contains(' '));
         self.kind == Kind::Contacts || is_of_subscriber || is_beside_contact && !self.varies(column)
-    }
-
-    fn addresses(&self) -> Vec<(usize, &'a Column)> {
-        let mut columns = self.unmapped();
-        columns.retain(|(_, column)| column.mostly(is_address));
-        columns
     }
 
     fn check_login(&mut self, login: &'a Column) {

@@ -3,6 +3,7 @@
 use super::Planner;
 use super::question::{Question, map, skip, translation};
 use super::sample::Column;
+use super::unread_money::REFUNDED;
 use crate::mapping::orders::Outcome;
 use crate::mapping::{WORDS, boolean, comparable, member};
 use crate::values::cells::is_missing;
@@ -15,6 +16,7 @@ const UNKNOWN_MAX: usize = 12;
 impl<'a> Planner<'a> {
     /// Reads every column that can say whether an order counts.
     pub(super) fn read_statuses(&mut self) {
+        self.ask_for_partial_refunds();
         for (index, column) in self.unmapped() {
             if !self.layouts.first().is_system && column.is_category() {
                 self.find_outcomes(index, column);
@@ -27,6 +29,37 @@ impl<'a> Planner<'a> {
                 Some("item.status") if !self.is_given[index] => self.ask_for_items(column),
                 _ => {}
             }
+        }
+    }
+
+    /// Without its amount, a partial refund would not lower revenue.
+    fn ask_for_partial_refunds(&mut self) {
+        let patterns = &WORDS.patterns;
+        let mut amounts = self.unmapped();
+        amounts.retain(|(_, one)| patterns.loss.is_in(&one.name) && one.kind() == ":number");
+        for (index, column) in self.sample.columns.iter().enumerate() {
+            let target = self.targets[index].as_deref();
+            let may_be_status = matches!(target, None | Some("order.status" | OUTCOME));
+            if !may_be_status || !column.is_category() || self.has(REFUNDED) {
+                continue;
+            }
+            let values = self.untranslated(column);
+            let is_partial = |value: &&str| {
+                patterns.partial_refund.is_in(value) && WORDS.outcome(value).is_some()
+            };
+            let Some(value) = values.into_iter().find(is_partial) else { continue };
+            // A status keeps its text.
+            let counted =
+                if target == Some("order.status") { value } else { Outcome::Counted.name() };
+            let reason = format!(
+                "no column is certain to have the amount of `{value}` in `{}`",
+                column.name
+            );
+            let question = Question::new(reason)
+                .or_columns(&amounts, REFUNDED)
+                .or("such orders count in full", [translation(column, value, counted)])
+                .or("leave such rows out", [skip(column, value)]);
+            self.questions.push(question);
         }
     }
 
@@ -102,12 +135,6 @@ impl<'a> Planner<'a> {
                 }
                 None => unknown.push(value),
             }
-            if comparable(value).starts_with("partiallyrefund") && !self.has("order.refunded") {
-                self.warnings.add(&format!(
-                    "`{value}` in `{}` counts in full: map the refunded amount to order.refunded",
-                    column.name
-                ));
-            }
         }
         let choices = |value: &str| {
             let mut question = unknown_question(column, value);
@@ -166,7 +193,7 @@ impl<'a> Planner<'a> {
     }
 }
 
-fn question_on_values(
+pub(super) fn question_on_values(
     column: &Column,
     unknown: &[&str],
     ask: impl Fn(&str) -> Question,

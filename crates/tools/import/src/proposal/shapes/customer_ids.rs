@@ -20,8 +20,6 @@ pub(crate) struct IdColumn {
     pub(crate) target: Option<String>,
     /// The target with which it identifies nobody.
     pub(crate) plain: String,
-    /// Whether the user has chosen the target.
-    pub(crate) is_given: bool,
     /// Different ids from all over the sample, each with the email address of its row.
     pub(crate) values: Vec<(String, Option<String>)>,
 }
@@ -41,7 +39,6 @@ impl Planner<'_> {
                         true => self.plain_target(column),
                         false => target.to_owned(),
                     },
-                    is_given: self.is_given[index],
                     values: self.spread_values(column),
                 });
             }

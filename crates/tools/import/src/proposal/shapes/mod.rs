@@ -19,8 +19,6 @@ use crate::values::numbers::currency;
 const ID_BYTES_MAX: usize = 64;
 /// The whole numbers from which a rising order is no chance.
 const RISING_MIN: usize = 3;
-/// The rows from which different values are no chance.
-const OWN_MIN: usize = 5;
 
 impl Column {
     /// Whether the values are single words with a digit, and no dates.
@@ -61,11 +59,6 @@ impl Column {
         let is_sentence = |value: &&str| value.split_whitespace().nth(2).is_some();
         2 * self.values().filter(is_sentence).count() >= self.values().count().max(1)
             && self.kind().is_empty()
-    }
-
-    /// Whether no value repeats, in enough rows to tell.
-    pub(super) fn is_own_in_each_row(&self) -> bool {
-        self.cells.len() >= OWN_MIN && 50 * self.distinct().len() >= 49 * self.cells.len()
     }
 
     pub(super) fn has_addresses(&self) -> bool {

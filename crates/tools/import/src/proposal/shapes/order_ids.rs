@@ -1,7 +1,7 @@
 //! The id of the orders, if no name shows it.
 //!
 //! Without an id each row is an order. That is a question if the rows of some column's value have
-//! one customer and one time, as the items of an order do.
+//! one customer and one time, as the items of an order do, or if a column has an id for each row.
 
 use std::collections::HashMap;
 
@@ -21,14 +21,14 @@ impl Planner<'_> {
         }
         let mut ids = self.unmapped();
         ids.retain(|(_, column)| column.has_ids() && !WORDS.patterns.person.is_in(&column.name));
-        let unique = ids.iter().find(|(_, column)| column.has_row_ids()).map(|(_, one)| &one.name);
-        let unique = unique.map(|name| format!("if `{name}` is their id, map it"));
-        ids.retain(|(_, column)| self.joins_rows(column));
+        match ids.iter().any(|(_, column)| self.joins_rows(column)) {
+            true => ids.retain(|(_, column)| self.joins_rows(column)),
+            false => ids.retain(|(_, column)| column.has_row_ids()),
+        }
         if ids.is_empty() {
             return self.warnings.add(&format!(
                 "the orders have no id, so each row is one, also if another source has sent it: \
-                 {} to {ORDER_ID}",
-                unique.as_deref().unwrap_or("map a column")
+                 map a column to {ORDER_ID}"
             ));
         }
         // Under their own names, the columns give the messages of an import without the question.

@@ -42,7 +42,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// The warning for a column that resembles an identifier or an amount, with the remedy.
+    /// The warning for a column that resembles an id or an amount, with the remedy.
     fn likeness(&self, column: &Column) -> Option<&'static str> {
         let (name, patterns) = (&column.name, &WORDS.patterns);
         // A bare `id` and the id of an account have warnings of their own.
@@ -57,13 +57,7 @@ impl<'a> Planner<'a> {
             Kind::Tickets => false,
             _ => patterns.person.is_in(name) && patterns.id.is_in(name) && column.has_ids(),
         };
-        Some(if column.has_addresses() {
-            "has email addresses, and identifies nobody; if they are the customer's, map it to \
-             traits.email"
-        } else if column.mostly(is_phone) {
-            "has phone numbers, and identifies nobody; if they are the customer's, map it to \
-             traits.phone"
-        } else if is_of_customer && self.has("userId") {
+        Some(if is_of_customer && self.has("userId") {
             "looks like an id, and identifies nobody"
         } else if is_of_customer {
             "looks like an id, and identifies nobody; if your other data has these ids as userId, \
@@ -73,6 +67,28 @@ impl<'a> Planner<'a> {
         } else {
             return None;
         })
+    }
+
+    /// Asks whose addresses or phone numbers a column has. The layout of a system says that.
+    pub(in crate::proposal) fn ask_about_address(&mut self, index: usize, column: &Column) {
+        // Without an identifier, the question for one offers the column.
+        if self.layouts.first().is_system
+            || !self.has_any(Target::is_identifier)
+            || WORDS.patterns.stranger.is_in(&column.name)
+        {
+            return;
+        }
+        let (noun, target) = if column.has_addresses() {
+            ("email addresses", "traits.email")
+        } else if column.mostly(is_phone) {
+            ("phone numbers", "traits.phone")
+        } else {
+            return;
+        };
+        let question = Question::new(format!("`{}` has {noun}", column.name))
+            .or("they are the customer's", [map(column, target)])
+            .or("they identify nobody", self.as_it_is(index));
+        self.questions.push(question);
     }
 
     fn ask_for_opt_outs(&mut self, column: &'a Column) {

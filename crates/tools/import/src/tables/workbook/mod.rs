@@ -37,6 +37,8 @@ const SHEETS_MAX: usize = 8;
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// The start of an `.xls` file, and of a workbook with a password.
 const COMPOUND_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
+/// The words in the warning on a column whose numbers have lost their zeros.
+pub(crate) const LOST_ZEROS: &str = "is read without the leading zeros of its number format";
 
 /// The reason for which a file cannot be read. Only its text is reported.
 pub(super) type Reason = Box<dyn std::error::Error>;

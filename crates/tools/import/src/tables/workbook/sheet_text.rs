@@ -13,7 +13,7 @@ use tempfile::SpooledTempFile;
 
 use super::parts::check_number;
 use super::zeros::ZeroFormat;
-use super::{CELLS_MAX, Reason, check_size};
+use super::{CELLS_MAX, LOST_ZEROS, Reason, check_size};
 use crate::disk_map::{of_spool, spool};
 use crate::tables::missing_results;
 use crate::values::numbers::Decimal;
@@ -110,8 +110,7 @@ impl SheetText {
         let lost = self.lost_zeros.iter().map(|(column, row)| {
             let (column, row) = (column + 1, row + 1);
             format!(
-                "column {column} is read without the leading zeros of its number format, first in \
-                 row {row}; --leading-zeros keep reads them"
+                "column {column} {LOST_ZEROS}, first in row {row}; --leading-zeros keep reads them"
             )
         });
         let mut warnings: Vec<String> = lost.collect();

@@ -81,6 +81,8 @@ fn leading_zeros_are_kept_or_warned_of() {
     let mut proposed = crate::File::open(&crate::file_tests::proposing(), source).unwrap();
     assert!(proposed.words().join(" ").contains("--leading-zeros keep"));
     assert_eq!(proposed.preview(false).unwrap().lines[1]["message"]["traits"]["value"], "02139");
+    let unasked = crate::File::open(&Default::default(), Box::new(Cursor::new(book.clone())));
+    assert!(unasked.err().unwrap().to_string().contains("--leading-zeros keep or drop"));
     let released = rows(&book);
     assert_eq!(released[1], "b,2139");
     assert!(released[3].starts_with("column 2 is read without the leading zeros"), "{released:?}");
