@@ -73,6 +73,7 @@ fn a_failed_refund_is_neither_in_the_story_nor_in_the_totals() {
         shop: Order Refunded {"order_id": 7, "total": 80, "refund_id": "part"} | pay: Refund Failed {"order_id": 7, "amount": 80} | shop: Order Refunded {"order_id": 7, "total": 20, "refund_id": "part"} => [PartiallyRefunded] EUR 1:80.00 -1:20.00
         shop: Order Refunded {"order_id": 7, "total": 5} | pay: Order Refunded {"order_id": 7, "total": 5} | pay: Refund Failed {"order_id": 7, "amount": 5} => [Placed] EUR 1:80.00 -0:0.00
         shop: Order Refunded {"order_id": 7, "total": 5} | web: Order Refunded {"order_id": 7, "total": 6} | pay: Refund Failed {"order_id": 7} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": "a"} | shop: Order Refunded {"order_id": 7, "total": 0, "refund_id": "a"} => [Placed] EUR 1:80.00 -0:0.00
         shop: Order Refunded {"total": "5 EUR", "refund_id": "a"} | pay: Refund Failed {"refund_id": "a"} => [Placed] EUR 1:80.00 -0:0.00
     "#;
     for row in table.trim().lines() {

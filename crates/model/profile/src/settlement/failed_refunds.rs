@@ -1,13 +1,17 @@
 //! Refunds that have failed afterwards, and so have not reached the customer.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::OrderMessage;
-use crate::reading::OrderStep;
+use crate::Money;
+use crate::reading::{OrderEntry, OrderStep};
 
-/// Marks the refunds that the failures among these messages mean.
+/// Marks the refunds that have failed, among messages that are sorted by their orders.
 pub(super) fn mark(all: &mut [OrderMessage<'_>]) {
+    for order in all.chunk_by_mut(OrderMessage::has_order_of).filter(|order| order.len() > 1) {
+        mark_withdrawn(order);
+    }
     let is_failure = |one: &OrderMessage<'_>| one.entry.step == OrderStep::RefundFailed;
     let mut failures = Vec::from_iter(all.iter().copied().filter(is_failure));
     failures.sort_by_key(|one| (one.entry, one.sender));
@@ -23,6 +27,31 @@ pub(super) fn mark(all: &mut [OrderMessage<'_>]) {
         }));
         earlier.sort_by_key(|one| Reverse((one.entry, one.sender)));
         mark_one(&mut earlier, &failure);
+    }
+}
+
+/// Marks the refunds of an order that their sender has restated with the amount 0. A single
+/// statement of 0 can be a refund with an unknown amount.
+fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
+    let mut statements: BTreeMap<_, Vec<&OrderEntry>> = BTreeMap::new();
+    for one in order.iter().filter(|one| one.entry.step == OrderStep::Refunded) {
+        if let Some(id) = one.entry.refund {
+            statements.entry((one.sender, id)).or_default().push(one.entry);
+        }
+    }
+    for ((sender, id), entries) in statements {
+        // At one time, the lowest amount holds.
+        let Some(latest) = entries.iter().max_by_key(|one| (one.time, Reverse(one.amount))) else {
+            continue;
+        };
+        let is_zero = latest.amount == Some(Money(0)) && latest.lines.is_empty();
+        if !is_zero || entries.iter().all(|one| one.amount == latest.amount) {
+            continue;
+        }
+        for one in order.iter_mut().filter(|one| one.entry.step == OrderStep::Refunded) {
+            let is_same = one.entry.refund == Some(id) && one.entry.time <= latest.time;
+            one.has_failed |= is_same && (one.sender == sender || !sender.public);
+        }
     }
 }
 
