@@ -20,6 +20,7 @@ mod queues;
 mod rankings;
 mod records;
 mod things;
+mod totals;
 mod triggers;
 
 use std::collections::BTreeSet;
