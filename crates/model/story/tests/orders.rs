@@ -1,7 +1,7 @@
 //! An order is its id.
 
 use acquaint_profile::rollup::ORDER_ENTRIES_MAX;
-use acquaint_profile::{Flags, Interaction, OrderRules, Profile, Timestamp, fold};
+use acquaint_profile::{Flags, Interaction, OrderRules, Profile, Sequence, Timestamp, fold};
 
 use crate::{DEFAULT, profile, script, story};
 
@@ -80,6 +80,20 @@ fn a_failed_refund_is_neither_in_the_story_nor_in_the_totals() {
         let (lines, expected) = row.split_once(" => ").unwrap();
         assert_eq!(after(&lines.replace(" | ", "\n"), DEFAULT), expected, "{lines}");
     }
+}
+
+#[test]
+fn the_later_step_of_an_undated_batch_wins() {
+    let mut sent = script(
+        r#"shop: Order Completed {"order_id": 7, "total": 80}
+        shop: Order Cancelled {"order_id": 7}
+        shop: Order Completed {"order_id": 7, "total": 50}"#,
+    );
+    for (one, receipt) in sent.iter_mut().zip(1..) {
+        (one.time, one.sequence) = (Timestamp(0), Sequence::new(None, receipt));
+    }
+    let totals = profile(&sent).orders(DEFAULT).pop_first().unwrap().1.counted;
+    assert_eq!(totals.revenue.to_string(), "50.00");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::payment::INVOICE_IDS;
 use super::{OrderStep, Reading, Role, id_of};
 use crate::system::is_unique;
 use crate::value::Amount;
-use crate::{Currency, Money, Timestamp, Value};
+use crate::{Currency, Money, Sequence, Timestamp, Value};
 
 /// Properties with the id of an order, best first.
 pub const ORDER_IDS: &[&str] = &["order_id", "order_number", "order_no"];
@@ -27,6 +27,8 @@ const ONE: Money = Money(1_000_000);
 pub struct OrderEntry {
     /// The time of the message.
     pub time: Timestamp,
+    /// The [instant](Sequence::instant) within this millisecond.
+    pub instant: Sequence,
     /// The step.
     pub step: OrderStep,
     /// The hash of the id of the order.
@@ -47,6 +49,11 @@ pub struct OrderEntry {
 }
 
 impl OrderEntry {
+    /// When it happened. Messages that state the same time have the same moment.
+    pub(crate) fn moment(&self) -> (Timestamp, Sequence) {
+        (self.time, self.instant)
+    }
+
     /// The amount of a refund, with the prices of this order for the products that have none.
     pub(crate) fn refunded(&self, prices: &[(u32, Money)]) -> Option<Money> {
         let priced = self.lines.iter().filter_map(|(product, quantity)| {
@@ -108,6 +115,7 @@ impl Reading<'_> {
         let id = self.id(ids);
         OrderEntry {
             time: self.interaction.time,
+            instant: self.interaction.sequence.instant(),
             step,
             order: id.as_deref().map(hash),
             amount: None,

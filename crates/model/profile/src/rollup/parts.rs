@@ -185,7 +185,7 @@ type PreferenceForm<'a> = Statement<
 type GroupForm<'a> = Statement<'a, &'a str, Count<(&'a str, ValueForm<'a>)>>;
 type BookForm<'a> = ((bool, &'a str, System), Count<OrderForm>, Count<(Currency, Purchases)>, bool);
 type OrderForm = (
-    (Timestamp, OrderStep, Option<u64>),
+    (Timestamp, Sequence, OrderStep, Option<u64>),
     (Option<Money>, Option<Currency>, Option<u64>),
     Count<(u32, Money)>,
     (bool, bool),

@@ -23,7 +23,9 @@ pub(super) fn mark(all: &mut [OrderMessage<'_>]) {
             continue;
         }
         let mut earlier = Vec::from_iter(all.iter_mut().filter(|one| {
-            one.entry.step == OrderStep::Refunded && one.entry.time <= entry.time && !one.has_failed
+            one.entry.step == OrderStep::Refunded
+                && one.entry.moment() <= entry.moment()
+                && !one.has_failed
         }));
         earlier.sort_by_key(|one| Reverse((one.entry, one.sender)));
         mark_one(&mut earlier, &failure);
@@ -41,7 +43,8 @@ fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
     }
     for ((sender, id), entries) in statements {
         // At one time, the lowest amount holds.
-        let Some(latest) = entries.iter().max_by_key(|one| (one.time, Reverse(one.amount))) else {
+        let Some(latest) = entries.iter().max_by_key(|one| (one.moment(), Reverse(one.amount)))
+        else {
             continue;
         };
         let is_zero = latest.amount == Some(Money(0)) && latest.lines.is_empty();
@@ -49,7 +52,7 @@ fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
             continue;
         }
         for one in order.iter_mut().filter(|one| one.entry.step == OrderStep::Refunded) {
-            let is_same = one.entry.refund == Some(id) && one.entry.time <= latest.time;
+            let is_same = one.entry.refund == Some(id) && one.entry.moment() <= latest.moment();
             one.has_failed |= is_same && (one.sender == sender || !sender.public);
         }
     }

@@ -18,7 +18,7 @@ pub use renewals::Doubt;
 
 use crate::reading::{OrderEntry, OrderStep};
 use crate::rollup::{Purchases, Sender};
-use crate::{Currency, Money, Monoid, Orders, Timestamp};
+use crate::{Currency, Money, Monoid, Orders, Sequence, Timestamp};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -256,7 +256,7 @@ fn latest_statements<'e>(refunds: &[Sent<'e>]) -> BTreeMap<(&'e Sender, u64), &'
     for &(sender, entry) in refunds {
         let Some(id) = entry.refund else { continue };
         let known: &mut &OrderEntry = latest.entry((sender, id)).or_insert(entry);
-        if entry.time > known.time {
+        if entry.moment() > known.moment() {
             *known = entry;
         }
     }
@@ -273,7 +273,7 @@ fn lead(entries: &[Sent<'_>], rules: &OrderRules<'_>) -> Rank {
 }
 
 /// The sequence of entries. At one time, a payment follows the wait for it, and a cancellation all.
-fn precedence(entry: &OrderEntry) -> (Timestamp, u8) {
+fn precedence(entry: &OrderEntry) -> ((Timestamp, Sequence), u8) {
     let place = match entry.step {
         OrderStep::Unpaid => 1,
         OrderStep::Paid | OrderStep::Shipped | OrderStep::Delivered => 2,
@@ -281,7 +281,7 @@ fn precedence(entry: &OrderEntry) -> (Timestamp, u8) {
         OrderStep::Void => 4,
         _ => 0,
     };
-    (entry.time, place)
+    (entry.moment(), place)
 }
 
 /// The step that keeps an order from counting, after a further step.
