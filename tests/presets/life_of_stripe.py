@@ -146,6 +146,11 @@ class StripeInvoices(Life):
         totals = {"orders": 2, "revenue": "18.00", "refunds": 1, "refunded": "4.00"}
         self.assertEqual(self.customers["ada@example.com"]["totals"], {"EUR": totals})
 
+    def test_the_subscription_has_its_state(self) -> None:
+        subscriptions = self.customers["ada@example.com"]["subscriptions"]
+        expected = {"sub_tea": ("cancelled", "Tea club", "9.00")}
+        self.assertEqual(by_id(subscriptions, "state", "plan", "amount"), expected)
+
     def test_the_story_has_each_turn_of_the_subscription(self) -> None:
         expected = [
             "Payment Charged",

@@ -26,7 +26,7 @@ pub(crate) fn check(server: &Server, script: &[(&str, i32, &str)]) {
 const ORDER: &str = "\
 order A-1: shipped, 40.00 EUR, on server
   product: 2 × Kettle (red), 20 each
-  parcel: PX7, Post
+  parcel: PX7, Post, shipped
   2025-03-01 10:00 UTC: placed
   2025-03-02 10:00 UTC: shipped
 ";

@@ -1,9 +1,10 @@
-//! The story of a customer: orders, matters, conversations and other events.
+//! The story of a customer: orders, subscriptions, matters, conversations and other events.
 
 mod conversation;
 mod matter;
 mod order;
 mod page;
+mod subscription;
 mod tally;
 
 use std::collections::BTreeMap;
@@ -15,6 +16,7 @@ pub use conversation::{ConversationBody, PeakEndBody, Side, WordsBody};
 pub use matter::{MatterBody, MatterKind, MatterState};
 pub use order::{OrderBody, OrderState, OrderStepBody, ParcelBody, ProductBody};
 pub use page::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+pub use subscription::{SubscriptionBody, SubscriptionState};
 pub use tally::{EVERYTHING, Period, TallyBody, TallyKindBody};
 
 /// The name in `fields` that adds the story to a profile.
@@ -33,6 +35,9 @@ pub const OPT_OUT_REVIEW_ID: &str = "opt-out";
 pub struct StoryBody {
     /// The orders.
     pub orders: Vec<OrderBody>,
+    /// The subscriptions, running and paused ones first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub subscriptions: Vec<SubscriptionBody>,
     /// The matters, open ones first.
     pub matters: Vec<MatterBody>,
     /// The conversations.

@@ -11,11 +11,15 @@ use utoipa::ToSchema;
 pub enum OrderState {
     /// It is placed.
     Placed,
+    /// It is a paid invoice or a renewal.
+    Paid,
     /// It was changed afterwards.
     Updated,
     /// It is on its way.
     Shipped,
-    /// It has arrived.
+    /// Some of its parcels have arrived, and others are on their way.
+    PartiallyDelivered,
+    /// All of it has arrived.
     Delivered,
     /// A part is refunded. The steps show whether the rest has arrived.
     PartiallyRefunded,
@@ -30,8 +34,10 @@ impl OrderState {
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Placed => "placed",
+            Self::Paid => "paid",
             Self::Updated => "updated",
             Self::Shipped => "shipped",
+            Self::PartiallyDelivered => "partially_delivered",
             Self::Delivered => "delivered",
             Self::PartiallyRefunded => "partially_refunded",
             Self::Refunded => "refunded",
@@ -138,4 +144,6 @@ pub struct ParcelBody {
     /// The carrier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub carrier: Option<String>,
+    /// `shipped` or `delivered`, or `placed` while it has only its number.
+    pub state: OrderState,
 }

@@ -26,8 +26,9 @@ pub(crate) struct Arguments {
     /// Only the entry with this id
     #[arg(long, value_name = "ID")]
     id: Option<String>,
-    /// Only entries in this state. Orders: placed, updated, shipped, delivered, cancelled,
-    /// partially_refunded, refunded. Matters: open, overdue, closed. Conversations: open, ended
+    /// Only entries in this state. Orders: placed, paid, updated, shipped, partially_delivered,
+    /// delivered, cancelled, partially_refunded, refunded. Matters: open, overdue, closed.
+    /// Conversations: open, ended
     #[arg(long, value_name = "STATE")]
     state: Option<String>,
     /// Entries per page, at most 200

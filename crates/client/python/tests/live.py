@@ -109,7 +109,8 @@ expect(client.undo_merge_run(run["run"])["undone"] == len(run["merged"]), "bulk 
 client.track(f"ada-{name}", "Order Completed", {"order_id": "A/1", "total": 20, "currency": "EUR"})
 client.track(f"ada-{name}", "Order Shipped", {"order_id": "A/1", "tracking_number": "PX7"})
 found = client.orders(email, id="A/1", state="shipped")["orders"]
-expect([order["parcels"] for order in found] == [[{"number": "PX7"}]], "orders", found)
+parcel = {"number": "PX7", "state": "shipped"}
+expect([order["parcels"] for order in found] == [[parcel]], "orders", found)
 tally = client.orders(email, from_=date(2020, 1, 1), tally=True)["tally"]
 expect(tally["kinds"][0]["totals"] == {"EUR": "20.00"}, "tally", tally)
 context = client.context(email, to=date(2001, 1, 1))

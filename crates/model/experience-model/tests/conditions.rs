@@ -278,3 +278,20 @@ fn a_sum_of_orders_has_one_currency() {
     sum["is"] = json!(9_000);
     check(&sent, sum, true);
 }
+
+#[test]
+fn conditions_read_the_states_of_subscriptions_and_parcels() {
+    let sent = [
+        message(NOW - 9, "Subscription Started", json!({"plan": "pro"})),
+        message(NOW - 8, "Subscription Started", json!({"plan": "extra"})),
+        message(NOW - 7, "Subscription Paused", json!({"plan": "extra"})),
+        message(NOW - 6, "Order Completed", json!({"order_id": 7})),
+        message(NOW - 5, "Order Shipped", json!({"order_id": 7, "tracking_number": ["A", "B"]})),
+        message(NOW - 4, "Order Delivered", json!({"order_id": 7, "tracking_number": "A"})),
+    ];
+    for name in ["running_subscriptions", "paused_subscriptions", "undelivered_parcels"] {
+        check(&sent, json!({"measure": name, "is": 1}), true);
+    }
+    check(&sent, json!({"measure": "running_plans", "is": "pro"}), true);
+    check(&sent, json!({"measure": "running_plans", "is": "extra"}), false);
+}

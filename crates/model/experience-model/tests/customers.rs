@@ -157,6 +157,12 @@ fn the_default_stages_mean_what_they_say() {
         ("400 Invoice Paid, 390 Account Deleted", "cancelled"),
         ("40 Subscription Cancelled, 10 Invoice Paid", "purchase"),
         ("40 Invoice Paid, 10 Subscription Ended, 10 Subscription Started", "purchase"),
+        ("10 Payment Received", "purchase"),
+        ("40 Payment Charged, 10 Payment Charged", "retention"),
+        ("10 Order Completed, 10 Payment Charged", "purchase"),
+        ("180 Payment Received", "lapsed"),
+        ("200 Order Completed, 10 Payment Charged", "purchase"),
+        ("10 Subscription Cancelled, 9 Payment Charged", "cancelled"),
         ("179 Survey Answered", "advocacy"),
         ("180 Survey Answered", "awareness"),
         ("170 Survey Answered, 160 Complaint Filed", "awareness"),
@@ -176,5 +182,43 @@ fn the_default_stages_mean_what_they_say() {
         let stage =
             with_customer(&sent, &Definitions::default(), |one| one.at(Timestamp(NOW)).stage());
         assert_eq!(stage.unwrap().name, expected, "{history}");
+    }
+}
+
+#[test]
+fn a_customer_is_cancelled_only_without_any_subscription() {
+    let step =
+        |days: i64, name, id| message(NOW - days * DAY, name, json!({"subscription_id": id}));
+    let stage = |sent: &[Interaction]| {
+        let stage =
+            with_customer(sent, &Definitions::default(), |one| one.at(Timestamp(NOW)).stage());
+        stage.unwrap().name
+    };
+    let mut sent = vec![
+        step(40, "Subscription Started", "main"),
+        step(30, "Subscription Started", "extra"),
+        step(20, "Invoice Paid", "main"),
+        step(10, "Subscription Cancelled", "extra"),
+    ];
+    assert_eq!(stage(&sent), "purchase");
+    assert!(measures(&sent).risk.is_none_or(|risk| risk.score < 50));
+    sent.push(step(5, "Subscription Cancelled", "main"));
+    assert_eq!(stage(&sent), "cancelled");
+}
+
+#[test]
+fn only_money_that_is_paid_makes_a_buyer() {
+    for (fields, expected) in [
+        (json!({"amount": 5, "status": "succeeded"}), "purchase"),
+        (json!({"amount": 5, "status": "Pending"}), "awareness"),
+        (json!({"amount": 5, "payment_status": "failed"}), "awareness"),
+        (json!({"amount": 5, "status": "voided", "payment_id": 1}), "awareness"),
+        (json!({"amount": 0}), "awareness"),
+        (json!({"total": "0.00 EUR"}), "awareness"),
+    ] {
+        let sent = [message(NOW - DAY, "Payment Received", fields.clone())];
+        let stage =
+            with_customer(&sent, &Definitions::default(), |one| one.at(Timestamp(NOW)).stage());
+        assert_eq!(stage.unwrap().name, expected, "{fields}");
     }
 }

@@ -67,6 +67,8 @@ pub struct Conversation {
     pub keys: Vec<String>,
     /// The id of its messages, or without one their channel.
     pub(crate) joined_by: Result<String, Channel>,
+    /// The times at which a help desk has resolved it. They are replies once its ticket is known.
+    pub(crate) resolutions: Vec<Timestamp>,
     handler: Option<Handler>,
 }
 
@@ -100,6 +102,10 @@ pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
             if report.is_reply || report.name == "call_completed" {
                 for earlier in waiting.drain(..) {
                     all[earlier].answer(report.time);
+                }
+            } else if report.is_resolution {
+                for earlier in waiting.drain(..) {
+                    all[earlier].resolutions.push(report.time);
                 }
             }
         }
@@ -149,6 +155,7 @@ impl Conversation {
             turns: Turns::default(),
             keys: Vec::from_iter(first.key.clone()),
             joined_by,
+            resolutions: Vec::new(),
             handler: None,
         }
     }
@@ -182,6 +189,8 @@ impl Conversation {
         if report.is_move {
             // The request now waits with another customer.
             self.turns.reply(report.time);
+        } else if report.is_resolution {
+            self.resolutions.push(report.time);
         }
         if report.is_request && !is_aside {
             self.turns.ask(report.time);

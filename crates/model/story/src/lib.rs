@@ -1,7 +1,8 @@
-//! The story of a customer: orders, matters and conversations, each joined by its id.
+//! The story of a customer: orders, subscriptions, matters and conversations, joined by their ids.
 //!
 //! ```text
 //! interaction ─► report ─┬─► orders
+//!                        ├─► subscriptions
 //!                        ├─► matters         tickets, promises, feedback
 //!                        ├─► conversations
 //!                        └─► events          notes, answers, failures, the rest
@@ -23,6 +24,7 @@ mod own_words;
 mod report;
 mod series;
 mod story;
+mod subscription;
 mod text;
 mod thing;
 mod thread;
@@ -36,10 +38,11 @@ pub use fields::{Details, Parcel, Product};
 pub use matter::{Matter, made_matter_id};
 pub use mood::Mood;
 pub use opt_out::{Certainty, OptOut, Wording};
-pub use order::{Order, OrderState, Step};
+pub use order::{Order, OrderState, Shipment, Step};
 pub use own_words::own_words;
 pub use report::{AGENTS, NOTES, Report};
 pub use story::Story;
+pub use subscription::{Subscription, SubscriptionState};
 pub use thing::{Holding, Holdings, REFUND_FAILED, is_name_of_thing, thing_of_step};
 pub use thread::{Thread, Words};
 pub use topic::Topic;

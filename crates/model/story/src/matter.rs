@@ -11,12 +11,15 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
 use crate::report::id_names;
+use crate::waiting::is_awaiting_customer;
 use crate::{Details, Due, Mood, Report, Thread, Topic, Turns};
 
 /// The letters of a made id. Without digits, no mask takes it for a phone number.
 const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
 /// Their number in an id.
 const ID_LETTERS: u32 = 7;
+/// The time within which a help desk reports a reply and the status that it sets, in any order.
+const SAME_ACT_MS: i64 = 60_000;
 
 /// A matter.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,8 +60,8 @@ pub struct Matter {
     pub side: Option<Side>,
     /// The time of the first reply of an employee after the opening, or else of its first end.
     pub responded: Option<Timestamp>,
-    /// Whether it has ended, and nobody has recorded when it was first answered.
-    is_response_unknown: bool,
+    /// The time of a step which shows that it was answered, if nobody has recorded when.
+    answered_by: Option<Timestamp>,
     /// The time since which a ticket waits for a reply, here or in its conversations.
     pub waiting: Option<Timestamp>,
     /// The requests and the replies of a ticket.
@@ -139,7 +142,7 @@ impl Matter {
     pub fn expects_reply(&self) -> bool {
         let is_of_customer = matches!(self.side, Some(Side::Customer) | None);
         let is_opened = self.kind == MatterKind::Ticket && self.opened.is_some();
-        is_opened && is_of_customer && !self.is_response_unknown
+        is_opened && is_of_customer && self.answered_by.is_none()
     }
 
     /// Whether it is open and past its due time.
@@ -190,7 +193,7 @@ impl Matter {
             sender: first.sender.clone(),
             side: first.side,
             responded: None,
-            is_response_unknown: false,
+            answered_by: None,
             waiting: None,
             turns: Turns::default(),
             thread: Thread::default(),
@@ -230,6 +233,29 @@ impl Matter {
             || report.is_request && !(report.is_automatic || self.thread.is_closed_by(report))
         {
             self.turns.ask(report.time);
+            self.details.retain(|name, value| name != "status" || !is_awaiting_customer(value));
+        }
+        if report.awaits_customer {
+            self.turns.reply(report.time);
+        }
+    }
+
+    /// Notes the first response, or that its time is unknown.
+    fn add_response(&mut self, step: MatterStep, report: &Report) {
+        if self.responded.is_some() {
+            return;
+        }
+        let is_closed = step == MatterStep::Closed;
+        if report.is_reply {
+            self.answered_by.take_if(|time| report.time.0 - time.0 <= SAME_ACT_MS);
+        } else if report.awaits_customer {
+            self.answered_by.get_or_insert(report.time);
+        }
+        if is_closed && report.is_response_unknown {
+            self.answered_by.get_or_insert(report.time);
+        }
+        if (report.is_reply || is_closed) && self.opened.is_some() && self.answered_by.is_none() {
+            self.responded = Some(report.time);
         }
     }
 
@@ -242,13 +268,7 @@ impl Matter {
             self.closed = None;
         }
         self.has_server |= !report.sender.public;
-        let is_response = report.is_reply || step == MatterStep::Closed;
-        // A reply in an earlier step is the first response, whatever the end says.
-        self.is_response_unknown |=
-            step == MatterStep::Closed && report.is_response_unknown && self.responded.is_none();
-        if is_response && self.opened.is_some() && !self.is_response_unknown {
-            self.responded.get_or_insert(report.time);
-        }
+        self.add_response(step, &report);
         if self.kind == MatterKind::Ticket {
             report.add_links(&mut self.keys);
             self.add_words(step, &report);

@@ -14,6 +14,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, marked_internal, short};
+use crate::subscription::Mention;
 use crate::text::clipped;
 use crate::thing::marks::{Payment, is_move};
 use crate::waiting::Courtesy;
@@ -104,6 +105,11 @@ pub struct Report {
     pub(crate) is_move: bool,
     /// Whether it ends a ticket whose first response nobody has recorded.
     pub(crate) is_response_unknown: bool,
+    /// Whether a help desk says in it that its conversation is resolved.
+    pub(crate) is_resolution: bool,
+    /// Whether a help desk says in it that its ticket waits for the customer.
+    pub(crate) awaits_customer: bool,
+    pub(crate) subscription: Option<Box<Mention>>,
     pub(crate) is_request: bool,
     /// The courtesy in a request that has nothing else.
     pub(crate) courtesy: Option<Courtesy>,
@@ -177,6 +183,9 @@ impl Report {
             is_move: is_move(sent),
             is_response_unknown: is_matter
                 && sent.value(&["first_response"]).and_then(Value::as_str) == Some("unknown"),
+            is_resolution: waiting::is_resolution(sent, side),
+            awaits_customer: waiting::awaits_customer(sent, side),
+            subscription: Mention::of(sent, shown),
             is_request: waiting::is_request(sent, side),
             courtesy: None,
             is_automatic: false,
@@ -248,7 +257,7 @@ impl Report {
             (Role::Contact(ContactStep::Started | ContactStep::Message), None) => {
                 self.agent.is_none()
             }
-            (Role::Event, None) => {
+            (Role::Event | Role::Subscription, None) => {
                 sent.is_complaint() || sent.is_cancellation() || is_in("comment")
             }
             _ => false,
@@ -258,7 +267,8 @@ impl Report {
     /// The opt-out in its words, which are not clipped yet.
     fn find_opt_out(&self, sent: &Reading<'_>) -> Option<OptOut> {
         // The record of a call or a form has the customer's words among others.
-        let is_record = self.is_reported && matches!(self.role, Role::Contact(_) | Role::Event);
+        let is_record = self.is_reported
+            && matches!(self.role, Role::Contact(_) | Role::Event | Role::Subscription);
         if self.is_internal || !(is_record || self.is_of_customer(sent)) {
             return None;
         }

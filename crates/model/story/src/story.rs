@@ -4,8 +4,8 @@ use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
 use crate::{
-    Conversation, Matter, OptOut, Order, Report, Unclaimed, conversation, matter, opt_out, order,
-    series, waiting,
+    Conversation, Matter, OptOut, Order, Report, Subscription, Unclaimed, conversation, matter,
+    opt_out, order, series, subscription, waiting,
 };
 
 /// The story of a customer. Each list has its latest change first.
@@ -13,6 +13,8 @@ use crate::{
 pub struct Story {
     /// The orders.
     pub orders: Vec<Order>,
+    /// The subscriptions, those first that are not over.
+    pub subscriptions: Vec<Subscription>,
     /// The matters, open ones first.
     pub matters: Vec<Matter>,
     /// The conversations.
@@ -42,11 +44,20 @@ impl Story {
             }
         }
         let orders = order::join(&orders, &events, rules);
+        let subscriptions = subscription::join(events.iter().chain(&contacts), &orders);
         let mut matters = matter::join(matters, &mut events);
         let mut conversations = conversation::join(contacts);
         waiting::mark(&mut matters, &mut conversations);
         events.sort_by(|a, b| b.cmp(a));
-        let mut story = Self { orders, matters, conversations, events, opt_outs, unclaimed: None };
+        let mut story = Self {
+            orders,
+            subscriptions,
+            matters,
+            conversations,
+            events,
+            opt_outs,
+            unclaimed: None,
+        };
         story.unclaimed = of_servers.map(|own| Box::new(Unclaimed::within(&mut story, own)));
         story
     }

@@ -64,7 +64,11 @@ fn payments_and_bills_have_their_roles() {
         Payment Failed {"order_id": 1} => Failure visit
         Trial Ended {} => Event
         Complaint Filed {} => Event visit
-        Account Deleted {} => Event visit
+        Account Deleted {} => Subscription visit
+        Membership Started {} => Subscription visit
+        Subscription Ended {} => Subscription
+        Subscription Suspended {} => Failure visit
+        Plan Started {} => Event visit
     "#;
     for row in table.trim().lines() {
         let (line, expected) = row.split_once(" => ").unwrap();

@@ -47,16 +47,27 @@ def placement($buyer):
     }
   | track("Order Completed");
 
+# The id of the fulfilment joins it with its delivery, also if its tracking number is corrected.
 def shipment($order_id; $buyer):
-  {order_id: $order_id, tracking_number: .tracking_numbers, carrier: .tracking_company} as $parcel
+  "\(.id)" as $fulfillment_id
+  | {order_id: $order_id, tracking_number: .tracking_numbers, carrier: .tracking_company} as $parcel
   | {id: "shipment:\(.id):\($parcel | hash)", time: .created_at, customer: $buyer}
-  | .properties = $parcel
+  | .properties = $parcel + {$fulfillment_id}
   | track("Order Shipped");
 
 # The input of `track`, without its customer.
 def delivery($order_id):
   select(.shipment_status == "delivered")
-  | {id: "delivery:\(.id):\(.updated_at)", time: .updated_at, properties: {order_id: $order_id}};
+  | {
+      id: "delivery:\(.id):\(.updated_at)",
+      time: .updated_at,
+      properties: {
+        order_id: $order_id,
+        fulfillment_id: "\(.id)",
+        tracking_number: .tracking_numbers,
+        carrier: .tracking_company
+      }
+    };
 
 def parcels($buyer):
   .name as $order_id

@@ -24,6 +24,8 @@ def step($properties):
 
 def is_solved: . // "" | ascii_downcase | IN("solved", "closed", "archived", "deleted", "scrubbed");
 
+def is_pending: . // "" | ascii_downcase == "pending";
+
 def request:
   .detail | {subject, text: (if .is_public == false then null else .description | clipped end)};
 
@@ -63,13 +65,17 @@ def comment($options):
       | track("Ticket Replied"), texted_refusal
     end;
 
-# The deletion of a ticket is a change of its status too.
+# The deletion of a ticket is a change of its status too. A pending one waits for its requester.
 def change_of_status:
-  if (.event.current | is_solved) == (.event.previous | is_solved) then
-    ignore("the new status neither solves nor reopens the ticket")
-  elif .event.current | is_solved then solution
-  else step({subject: .detail.subject}) | track("Ticket Reopened")
-  end;
+  (.event.current | if is_pending then "waiting_on_customer" else null end) as $status
+  | if (.event.current | is_solved) != (.event.previous | is_solved) then
+      if .event.current | is_solved then solution
+      else step({subject: .detail.subject, $status}) | track("Ticket Reopened")
+      end
+    elif $status or (.event.previous | is_pending) then
+      step({status: ($status // (.event.current // "" | ascii_downcase))}) | track("Ticket Updated")
+    else ignore("the new status neither solves nor reopens the ticket")
+    end;
 
 # The ticket ends for its former requester, and begins for the new one. Neither message names the
 # other person. The earlier replies stay with the former, so only a ticket that is open waits.

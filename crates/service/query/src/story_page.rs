@@ -6,8 +6,8 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Disclosed, now};
 use acquaint_api::limits::{STORY_PAGE_DEFAULT, STORY_PAGE_MAX};
 use acquaint_api::story::{
-    ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrdersPage, Period,
-    StoryQuery,
+    ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrderState,
+    OrdersPage, Period, StoryQuery,
 };
 use acquaint_api::{ErrorCode, KeptKey, KeptOrders, PageToken, ProfileKey};
 use acquaint_customer_view::{
@@ -44,7 +44,8 @@ impl StoryPart {
     fn states(self) -> &'static str {
         match self {
             Self::Orders => {
-                "placed, updated, shipped, delivered, partially_refunded, refunded, cancelled"
+                "placed, paid, updated, shipped, partially_delivered, delivered, \
+                 partially_refunded, refunded, cancelled"
             }
             Self::Matters => "open, overdue, closed",
             Self::Conversations => "open, ended",
@@ -203,7 +204,12 @@ impl Request {
         let money = order.settlement.clone();
         let body = render::story::order(order);
         let place = Place::new(body.id.as_deref(), begun, updated);
-        self.wants(begun, body.id.as_deref(), &[body.state.as_str()]).then(|| {
+        // Whoever asks for what is on its way also means the rest of a partial delivery or refund.
+        let has_parcel = body.parcels.iter().any(|one| one.state == OrderState::Shipped);
+        let is_partial = body.state == OrderState::PartiallyDelivered
+            || body.state == OrderState::PartiallyRefunded && has_parcel;
+        let states = [body.state.as_str(), if is_partial { "shipped" } else { "" }];
+        self.wants(begun, body.id.as_deref(), &states).then(|| {
             tally.add_order(&money);
             (place, body)
         })

@@ -6,6 +6,7 @@ use super::comparison::Type::{self, Flag, Number, Text, Time};
 use crate::settings::MeasuredSurvey;
 
 const ORDERS: &[Data] = &[Data::Orders];
+const PURCHASES: &[Data] = &[Data::Orders, Data::Interactions];
 const PRODUCTS: &[Data] = &[Data::Orders, Data::Interactions, Data::Texts];
 const SURVEYS: &[Data] = &[Data::Surveys];
 const FOLLOW_UPS: &[Data] = &[Data::Surveys, Data::Interactions];
@@ -21,6 +22,8 @@ pub(crate) enum Named {
     Class(MeasuredSurvey),
     LastAsked,
     Orders,
+    Purchases,
+    DaysSincePurchase,
     Aov,
     ClvHistoric,
     ClvPredicted,
@@ -39,6 +42,10 @@ pub(crate) enum Named {
     CartAbandoned,
     OpenCases,
     WaitingCases,
+    UndeliveredParcels,
+    RunningSubscriptions,
+    PausedSubscriptions,
+    RunningPlans,
     Cancelled,
     Advocate,
     UnansweredDetractor,
@@ -69,6 +76,8 @@ pub(super) static NAMED: &[(&str, &[Data], Type, Named)] = &[
     ("ces.class", SURVEYS, Text, Named::Class(MeasuredSurvey::Ces)),
     ("last_asked", EVENTS, Time, Named::LastAsked),
     ("orders", ORDERS, Number, Named::Orders),
+    ("purchases", PURCHASES, Number, Named::Purchases),
+    ("days_since_purchase", PURCHASES, Number, Named::DaysSincePurchase),
     ("aov", ORDERS, Number, Named::Aov),
     ("clv", ORDERS, Number, Named::ClvHistoric),
     ("clv.historic", ORDERS, Number, Named::ClvHistoric),
@@ -90,7 +99,11 @@ pub(super) static NAMED: &[(&str, &[Data], Type, Named)] = &[
     ("cart_abandoned", EVENTS, Flag, Named::CartAbandoned),
     ("open_cases", EVENTS, Number, Named::OpenCases),
     ("waiting_cases", EVENTS, Number, Named::WaitingCases),
-    ("cancelled", &[Data::Orders, Data::Interactions], Flag, Named::Cancelled),
+    ("undelivered_parcels", PRODUCTS, Number, Named::UndeliveredParcels),
+    ("running_subscriptions", PURCHASES, Number, Named::RunningSubscriptions),
+    ("paused_subscriptions", PURCHASES, Number, Named::PausedSubscriptions),
+    ("running_plans", PRODUCTS, Text, Named::RunningPlans),
+    ("cancelled", PURCHASES, Flag, Named::Cancelled),
     ("advocate", Data::EXPERIENCE, Flag, Named::Advocate),
     ("unanswered_detractor", FOLLOW_UPS, Flag, Named::UnansweredDetractor),
     ("open_promises", EVENTS, Number, Named::OpenPromises),

@@ -19,6 +19,15 @@ use crate::{Definitions, Number};
 
 /// The standard name of the event that places an order.
 pub(crate) const ORDER_COMPLETED: &str = "order_completed";
+/// The events of a payment that is no order.
+pub(super) const PAYMENTS: [&str; 6] = [
+    "payment_received",
+    "payment_charged",
+    "payment_succeeded",
+    "payment_completed",
+    "payment_captured",
+    "charge_succeeded",
+];
 /// The labels of emotions, and of a sentiment, that are a bad experience.
 const NEGATIVE_LABELS: &[&str] = &[
     "angry",
@@ -105,6 +114,8 @@ pub(crate) struct Shape {
     pub(crate) inferred: Inferred,
     pub(crate) is_complaint: bool,
     pub(crate) is_cancellation: bool,
+    /// Whether money is paid in it, without an order.
+    pub(crate) is_payment: bool,
     /// The survey that it sends or answers.
     pub(crate) questionnaire: Option<Box<Questionnaire>>,
     pub(crate) friction: Option<Cause>,
@@ -154,6 +165,7 @@ impl Event {
             inferred: Inferred::default(),
             is_complaint: is_complaint(sent),
             is_cancellation: sent.is_cancellation(),
+            is_payment: is_payment(sent),
             questionnaire: Questionnaire::of(shown).map(Box::new),
             friction: friction(name, sent),
             answer: answer.and_then(|report| Answer::of(shown, report, settings)).map(Box::new),
@@ -249,6 +261,14 @@ fn is_complaint(reading: &Reading<'_>) -> bool {
         }
         _ => reading.is_complaint(),
     }
+}
+
+/// An error makes a failure of a payment, and an agent's statement is only about one.
+fn is_payment(reading: &Reading<'_>) -> bool {
+    PAYMENTS.contains(&&*reading.event)
+        && matches!(reading.role, Role::Event | Role::Routine)
+        && !reading.is_statement()
+        && reading.may_be_paid()
 }
 
 fn has_label(reading: &Reading<'_>, properties: [&str; 2], labels: &[&str]) -> bool {

@@ -7,6 +7,7 @@ use acquaint_profile::reading::{OrderStep, Role};
 use acquaint_profile::{Day, Profile, Timestamp};
 use acquaint_story::Story;
 
+use super::event::PAYMENTS;
 use super::questionnaire::keep_last_answers;
 use super::{Event, History};
 use crate::Zone;
@@ -14,6 +15,9 @@ use crate::Zone;
 /// The name of all placed orders, also of cancelled and unpaid ones: each ends a cart. No condition
 /// can have this name, because it is not plain.
 pub(crate) const ORDERED: &str = "#ordered";
+
+/// The details that tell whether two payments are for the same, best first.
+const PAID_FOR: [&str; 3] = ["order_id", "invoice_id", "payment_id"];
 
 /// Events by their plain names, in the order of time.
 pub(super) type ByName<'a> = BTreeMap<&'a str, Vec<&'a Event>>;
@@ -54,6 +58,23 @@ pub(super) fn counted<'a>(history: &'a History, story: &Story) -> (Vec<&'a Event
         }
     }
     (kept, by_name)
+}
+
+/// The times of the payments that are no orders, each once.
+pub(super) fn payments(by_name: &ByName<'_>) -> Vec<Timestamp> {
+    let named = PAYMENTS.iter().filter_map(|name| by_name.get(*name)).flatten().copied();
+    let mut events = Vec::from_iter(named.filter(|one| one.is_payment));
+    events.sort();
+    let mut paid = BTreeSet::new();
+    let mut times = Vec::new();
+    for event in events {
+        let details = event.report.as_ref().map(|report| &report.details);
+        let id = PAID_FOR.iter().find_map(|name| details?.get(*name));
+        if paid.insert(id.ok_or(event.time)) {
+            times.push(event.time);
+        }
+    }
+    times
 }
 
 /// The starts of the days with a visit. The profile adds the UTC days that the events lack.

@@ -53,6 +53,8 @@ pub struct Customer<'a> {
     /// The times of the words from which a model has inferred that the customer means to leave.
     pub(crate) leavings: Vec<Timestamp>,
     pub(crate) purchases: Vec<Purchase>,
+    /// The times of the payments that are no orders.
+    pub(crate) payments: Vec<Timestamp>,
     /// The totals of the profile, which also cover orders that the history lacks.
     pub(crate) totals: Totals,
     pub(crate) cases: Vec<Case>,
@@ -109,6 +111,7 @@ impl<'a> Customer<'a> {
             aliases,
             definitions,
             story,
+            payments: events::payments(&by_name),
             by_name,
             answers: events.iter().filter_map(|one| Some((*one, one.answer.as_deref()?))).collect(),
             sentiments: events.iter().filter_map(|one| Some((one.time, one.sentiment?))).collect(),

@@ -3,6 +3,7 @@
 mod emotion;
 mod named;
 mod opt_outs;
+mod purchases;
 mod relation;
 mod risk;
 mod tasks;

@@ -2,6 +2,7 @@
 
 use acquaint_profile::reading::MatterKind;
 use acquaint_profile::{Currency, Money, Timestamp, Value};
+use acquaint_story::SubscriptionState::{Paused, Running};
 
 use crate::condition::{Comparison, Named, Source};
 use crate::number::ONE;
@@ -34,6 +35,8 @@ impl Moment<'_> {
                 .map(|last| (Value::String(last.class.into()), Some(last.time)))?,
             Named::LastAsked => text(self.last_asked()?.to_string()),
             Named::Orders => number(Number::whole(self.orders())),
+            Named::Purchases => number(Number::whole(self.purchase_count())),
+            Named::DaysSincePurchase => age(self.last_purchase()?),
             Named::Aov => number(Number(worth(None)?.aov?.0)),
             Named::ClvHistoric => number(Number(worth(None)?.historic.0)),
             Named::ClvPredicted => number(Number(worth(self.expected_orders())?.predicted?.0)),
@@ -52,6 +55,13 @@ impl Moment<'_> {
             Named::CartAbandoned => (Value::Bool(self.has_abandoned_cart()), None),
             Named::OpenCases => count(self.open(MatterKind::Ticket).count()),
             Named::WaitingCases => count(self.waiting_cases().count()),
+            Named::UndeliveredParcels => count(self.undelivered_parcels()),
+            Named::RunningSubscriptions => count(self.subscriptions(Running).count()),
+            Named::PausedSubscriptions => count(self.subscriptions(Paused).count()),
+            Named::RunningPlans => {
+                let plans = self.subscriptions(Running).filter_map(|one| one.plan.clone());
+                (Value::List(plans.map(Value::String).collect()), None)
+            }
             Named::Cancelled => since(self.cancelled()),
             Named::Advocate => since(self.recommended()),
             Named::UnansweredDetractor => since(self.unanswered_detractor().map(|task| task.since)),

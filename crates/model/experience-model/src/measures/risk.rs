@@ -123,7 +123,7 @@ impl Moment<'_> {
 
     /// Whether the customer has bought, or has shown a feeling.
     fn has_signal(&self) -> bool {
-        self.orders() > 0
+        self.purchase_count() > 0
             || self.all_events(None).iter().any(|event| {
                 event.answer.as_ref().is_some_and(|answer| answer.score.is_some())
                     || event.sentiment.is_some()

@@ -229,7 +229,9 @@ impl<'m, 'a> Writer<'m, 'a> {
         let (events, zone) = (self.moment.all_events(None), self.moment.zone());
         for event in events {
             self.sentiment(event);
-            if event.is_cancellation || event.name == "trial_ended" {
+            let has_left =
+                event.is_cancellation && !self.moment.customer.as_of(event.time).has_subscription();
+            if has_left || event.name == "trial_ended" {
                 self.add(event.time, &event.place, Fact::Cancelled);
             }
         }

@@ -18,6 +18,7 @@ mod payment;
 mod removal;
 mod role;
 mod side;
+mod subscription;
 mod text;
 mod visit;
 
@@ -35,6 +36,7 @@ pub use role::{
     CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS, is_reference,
 };
 pub use side::{SIDES, Side};
+pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
 pub use text::readable;
 
 use crate::{Inference, Interaction, Trust, Value};
@@ -43,7 +45,7 @@ use crate::{Inference, Interaction, Trust, Value};
 /// hide none of another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Shelf {
-    /// Tickets, promises and feedback.
+    /// Tickets, promises, feedback, and the steps of subscriptions.
     Matters,
     /// Orders, and what happens to them.
     Orders,

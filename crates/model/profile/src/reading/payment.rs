@@ -57,6 +57,14 @@ impl Reading<'_> {
         if self.is_collected() { JOINING_IDS } else { &JOINING_IDS[..JOINING_IDS.len() - 1] }
     }
 
+    /// Whether it has neither a status nor an amount which says that no money is paid.
+    pub fn may_be_paid(&self) -> bool {
+        let status = self.value(&["payment_status", "financial_status", "status", "state"]);
+        let status = plain_name(status.and_then(Value::as_str).unwrap_or_default());
+        !matches!(step_of_status(&status), Some(OrderStep::Unpaid | OrderStep::Void))
+            && self.amount(AMOUNTS).is_none_or(|amount| amount.money.0 > 0)
+    }
+
     /// Whether it is a payment that the business collects without an act of the customer.
     pub(super) fn is_collected(&self) -> bool {
         matches!(named_step(&self.event), Some(OrderStep::Billed | OrderStep::Renewed))

@@ -151,6 +151,8 @@ pub enum Role {
     Event,
     /// Anything else, such as a click.
     Routine,
+    /// An event that starts, changes or ends a subscription.
+    Subscription,
 }
 
 /// A step of an order. A role has only the [plain](Self::plain) ones.
@@ -232,7 +234,8 @@ impl Role {
     pub fn shelf(self) -> Option<Shelf> {
         match self {
             Self::Order(_) => Some(Shelf::Orders),
-            Self::Matter(..) => Some(Shelf::Matters),
+            // Like an open matter, a subscription that runs can have any age.
+            Self::Matter(..) | Self::Subscription => Some(Shelf::Matters),
             Self::Contact(_) => Some(Shelf::Contacts),
             Self::Note | Self::Answer | Self::Failure => Some(Shelf::Remarks),
             Self::Event => Some(Shelf::Events),
@@ -263,7 +266,8 @@ impl MatterKind {
 
 pub(super) fn of(reading: &Reading<'_>) -> Role {
     match payment::role(reading, general_role(reading)) {
-        Role::Routine if reading.is_complaint() || reading.is_cancellation() => Role::Event,
+        Role::Routine | Role::Event if reading.subscription_step().is_some() => Role::Subscription,
+        Role::Routine if reading.is_complaint() => Role::Event,
         role => role,
     }
 }
@@ -275,20 +279,6 @@ impl Reading<'_> {
             &["filed", "received", "submitted", "made", "opened", "created", "raised", "logged"];
         matches!(self.verb(), "complaint" | "complained")
             || FILING.contains(&self.verb()) && self.event.rsplit('_').nth(1) == Some("complaint")
-    }
-
-    /// Whether it ends the subscription or the account.
-    pub fn is_cancellation(&self) -> bool {
-        let (noun, verb) = self.event.split_once('_').unwrap_or_default();
-        match verb {
-            "cancelled" | "canceled" | "terminated" => {
-                matches!(noun, "subscription" | "membership" | "account" | "contract" | "plan")
-            }
-            "ended" | "deleted" | "closed" => {
-                matches!(noun, "subscription" | "membership" | "account")
-            }
-            _ => false,
-        }
     }
 }
 

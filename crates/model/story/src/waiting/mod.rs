@@ -3,13 +3,17 @@
 //! - Only an employee replies. A bot and an internal note do not.
 //! - A reply answers all requests up to its time, also those in the ticket and the conversations
 //!   with which it shares an id.
+//! - A help desk ends a wait without words if it resolves the conversation, or says that the ticket
+//!   waits for the customer.
 //! - A ticket that follows an answered exchange after more than a day needs a reply of its own.
 
 mod thanks;
 
 use std::collections::BTreeMap;
 
-use acquaint_profile::reading::{ContactStep, MatterKind, MatterStep, Reading, Role, Side, WORDS};
+use acquaint_profile::reading::{
+    ContactStep, MatterKind, MatterStep, Reading, Role, Side, WORDS, plain_name,
+};
 use acquaint_profile::{Timestamp, Value};
 
 pub(crate) use thanks::{Courtesy, courtesy, takes_leave};
@@ -22,6 +26,16 @@ const CALLS: &[&str] = &["call", "phone", "voice"];
 const IN_VAIN: &[&str] = &["missed", "voicemail"];
 /// Words of the steps of a ticket that are messages.
 const COMMENTS: &[&str] = &["replied", "commented", "comment"];
+/// The statuses of a ticket that waits for the customer. `pending` can also mean the opposite.
+const AWAITING_CUSTOMER: &[&str] = &[
+    "waiting_on_customer",
+    "waiting_for_customer",
+    "awaiting_customer",
+    "awaiting_customer_reply",
+    "awaiting_customer_response",
+    "pending_customer",
+    "pending_customer_response",
+];
 /// The starts of the subjects of automatic replies.
 const AUTOMATIC_SUBJECTS: &[&str] =
     &["automatic reply:", "auto-reply:", "autoreply:", "out of office:", "automatische antwort:"];
@@ -127,6 +141,39 @@ pub(crate) fn is_reply(reading: &Reading<'_>, side: Option<Side>) -> bool {
     }
 }
 
+/// Whether a help desk resolves a conversation. The end of a chat or a call alone says only that
+/// somebody has left.
+pub(crate) fn is_resolution(reading: &Reading<'_>, side: Option<Side>) -> bool {
+    let says_so = |word: &str| matches!(word, "resolved" | "solved" | "closed");
+    reading.role == Role::Contact(ContactStep::Ended)
+        && is_of_help_desk(reading, side)
+        && (reading.event == "conversation_ended"
+            || says_so(reading.verb())
+            || says_so(&status(reading)))
+}
+
+/// Whether a help desk says that a ticket waits for the customer.
+pub(crate) fn awaits_customer(reading: &Reading<'_>, side: Option<Side>) -> bool {
+    let Role::Matter(MatterKind::Ticket, step) = reading.role else { return false };
+    // The customer's later words can come with the status that the ticket had before them.
+    is_of_help_desk(reading, side.filter(|_| step != MatterStep::Opened))
+        && is_awaiting_customer(&status(reading))
+}
+
+/// Whether a status says that a ticket waits for the customer.
+pub(crate) fn is_awaiting_customer(status: &str) -> bool {
+    AWAITING_CUSTOMER.contains(&&*plain_name(status))
+}
+
+fn is_of_help_desk(reading: &Reading<'_>, side: Option<Side>) -> bool {
+    !reading.is_public() && !reading.is_statement() && side.is_none_or(|side| side == Side::Agent)
+}
+
+fn status(reading: &Reading<'_>) -> String {
+    let status = reading.value(&["status", "state"]).and_then(Value::as_str);
+    plain_name(status.unwrap_or_default()).into_owned()
+}
+
 impl Conversation {
     /// Whether it was answered and over long before a ticket that names it.
     pub fn is_settled_before(&self, opened: Timestamp) -> bool {
@@ -134,6 +181,23 @@ impl Conversation {
         self.responded.is_some()
             && self.turns.replies.last().copied() >= asked
             && self.updated < earliest_handover(opened)
+    }
+
+    /// Lets its resolutions answer its requests. `ticket_waits` is none without a ticket.
+    fn resolve(&mut self, ticket_waits: Option<bool>) {
+        let Some(asked) = self.turns.requests.first().map(|first| first.asked) else { return };
+        for time in std::mem::take(&mut self.resolutions).into_iter().filter(|one| *one >= asked) {
+            match ticket_waits {
+                // As in a ticket, the end without a reply is the first response.
+                None => {
+                    self.responded = self.responded.filter(|earlier| *earlier <= time);
+                    self.answer(time);
+                }
+                Some(false) => self.turns.reply(time),
+                // The request was handed over, and the customer still waits for its answer.
+                Some(true) => {}
+            }
+        }
     }
 
     /// Whether it is a call that has ended, and that nobody has missed.
@@ -188,6 +252,7 @@ pub(crate) fn mark(matters: &mut [Matter], conversations: &mut [Conversation]) {
     return_missed_calls(conversations);
     let tickets = Vec::from_iter(matters.iter_mut().filter(|one| one.kind == MatterKind::Ticket));
     let replies = Replies::of(&tickets, conversations);
+    let mut ticket_waits = BTreeMap::new();
     for ticket in tickets {
         // A ticket is often opened after the first reply in its chat.
         let needs_reply = |opened: &Timestamp| {
@@ -198,8 +263,14 @@ pub(crate) fn mark(matters: &mut [Matter], conversations: &mut [Conversation]) {
             ticket.turns.requests.insert(0, Request { asked, answered: None });
         }
         ticket.waiting = ticket.turns.answer(&ticket.keys, &replies);
+        for key in &ticket.keys {
+            *ticket_waits.entry(key.clone()).or_insert(false) |= ticket.waiting.is_some();
+        }
     }
     for one in conversations {
+        // The shared replies are collected already, so a resolution answers no ticket.
+        let waits = one.keys.iter().filter_map(|key| ticket_waits.get(key).copied()).max();
+        one.resolve(waits);
         one.waiting = one.turns.answer(&one.keys, &replies);
     }
 }

@@ -39,6 +39,7 @@ const TECHNICAL_IDS: &[&str] = &[
     "checkout",
     "cart",
     "session",
+    "fulfillment",
     "product",
     "conversation",
     "link",

@@ -13,6 +13,7 @@ mod opt_outs;
 mod orders;
 mod passages;
 mod statements;
+mod subscriptions;
 mod words;
 
 use acquaint_api::profiles::ProfileBody;
@@ -46,6 +47,7 @@ pub(crate) fn facts(profile: &ProfileBody, calendar: &Calendar) -> Vec<Fact> {
         opt_outs::add(story, &mut facts);
         let ticket = contacts::last_ticket(story);
         matters::add(&story.matters, ticket, calendar, &mut facts);
+        subscriptions::add(&story.subscriptions, calendar, &mut facts);
         orders::add(&story.orders, calendar, &mut facts);
         contacts::add(&story.conversations, ticket.is_none(), calendar, &mut facts);
         events::add(profile, &story.events, calendar, &mut facts);

@@ -35,7 +35,7 @@ pub(crate) fn named(order: &OrderBody, found: &[String], calendar: &Calendar) ->
 fn line(order: &OrderBody, is_alone: bool, calendar: &Calendar) -> Line {
     let is_invoice = order.note.as_ref().is_some_and(|note| note.starts_with(PAID_INVOICE_NOTE));
     let step_name = |state: OrderState| match state {
-        OrderState::Placed if is_invoice => "paid",
+        OrderState::Placed if is_invoice || order.state == OrderState::Paid => "paid",
         state => state.as_str(),
     };
     let state = step_name(order.state).replace('_', " ");
@@ -54,10 +54,14 @@ fn line(order: &OrderBody, is_alone: bool, calendar: &Calendar) -> Line {
     line.add(" ", order.amount.as_ref().and(order.currency.as_ref()));
     line.add(", refund ", order.refunded.as_ref().filter(|_| order.refunded != order.amount));
     products(&mut line, "; ", &order.products, true);
-    let is_on_its_way = order.state == OrderState::Shipped;
+    let is_on_its_way = matches!(order.state, OrderState::Shipped | OrderState::PartiallyDelivered);
     for parcel in &order.parcels {
         line.add("; parcel ", Some(&parcel.number));
         line.add(" ", parcel.carrier.as_ref());
+        // Where all parcels are equally far, the state or the steps of the order say it.
+        let differs = order.parcels.iter().any(|other| other.state != parcel.state)
+            || order.state == OrderState::PartiallyDelivered;
+        line.add(" ", differs.then_some(parcel.state.as_str()));
     }
     for (index, step) in order.steps.iter().enumerate().rev() {
         let is_latest = index + 1 == order.steps.len();

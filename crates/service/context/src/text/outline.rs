@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::story::{
-    ConversationBody, MatterBody, OPT_OUT_DETAIL, OrderBody, ProductBody, StoryEventBody, WordsBody,
+    ConversationBody, MatterBody, OPT_OUT_DETAIL, OrderBody, ProductBody, StoryEventBody,
+    SubscriptionBody, WordsBody,
 };
 
 use crate::{Calendar, clean, inferred_mark};
@@ -71,7 +72,8 @@ impl Outline for OrderBody {
             lines.add("product", [Some(product_text(product)), id, price]);
         }
         for parcel in &self.parcels {
-            lines.add("parcel", [Some(parcel.number.clone()), parcel.carrier.clone()]);
+            let state = Some(parcel.state.as_str().to_owned());
+            lines.add("parcel", [Some(parcel.number.clone()), parcel.carrier.clone(), state]);
         }
         for step in &self.steps {
             let products = step.products.iter().map(product_text).map(Some);
@@ -81,6 +83,20 @@ impl Outline for OrderBody {
                 parts.into_iter().chain(products).chain(named(&step.details)),
             );
         }
+        lines.0
+    }
+}
+
+impl Outline for SubscriptionBody {
+    fn outline_in(&self, calendar: &Calendar) -> String {
+        let state = format!("{} since {}", self.state.as_str(), calendar.clock(&self.since));
+        let parts = [Some(state), self.plan.clone(), unverified(self.claimed)];
+        let mut lines = Lines::about("subscription", self.id.as_deref(), parts);
+        lines.add("last step", [self.last_step.clone(), self.reason.clone()]);
+        let currency = self.currency.as_ref().map(|code| format!(" {code}")).unwrap_or_default();
+        let amount = self.amount.as_ref().map(|amount| format!("{amount}{currency}"));
+        lines.add("last paid", [self.paid_at.as_ref().map(|time| calendar.clock(time)), amount]);
+        lines.details(&self.details);
         lines.0
     }
 }

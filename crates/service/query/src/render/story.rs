@@ -5,23 +5,27 @@ use std::collections::BTreeMap;
 use acquaint_access::Disclosed;
 use acquaint_api::story::{
     self as api, ConversationBody, MatterBody, MatterState, OrderBody, OrderStepBody, ParcelBody,
-    PeakEndBody, ProductBody, StoryBody, StoryEventBody, StoryEventKind, WordsBody,
+    PeakEndBody, ProductBody, StoryBody, StoryEventBody, StoryEventKind, SubscriptionBody,
+    WordsBody,
 };
 use acquaint_customer_view::Told;
 use acquaint_profile::reading::{MatterKind, OrderStep, Role, Side};
 use acquaint_profile::{Doubt, Kind, Timestamp, Zone};
 use acquaint_story::{
-    Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step, Topic, Words,
+    Conversation, Matter, Order, OrderState, Product, Report, Shipment, Step, Subscription,
+    SubscriptionState, Topic, Words,
 };
 
 use super::profile::number;
 
-/// The orders, and the conversations, of a recent story.
+/// The orders, the subscriptions, and the conversations, of a recent story.
 const RECENT_MAX: usize = 20;
 /// Its matters, and its events.
 const RECENT_MATTERS_MAX: usize = 100;
 /// The different clicks with one name in it.
 const ROUTINE_MAX: usize = 3;
+/// The parcels that an order lists.
+const PARCELS_MAX: usize = 24;
 
 /// The recent part of a story.
 pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp, zone: &Zone) -> StoryBody {
@@ -43,6 +47,8 @@ pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp, zone: &Zone)
     }
     let (story, mut more) = (told.story, BTreeMap::new());
     let orders = first("orders", story.orders, RECENT_MAX, |one| one.sender.public, &mut more);
+    let subscriptions =
+        first("subscriptions", story.subscriptions, RECENT_MAX, |one| one.sender.public, &mut more);
     let matters =
         first("matters", story.matters, RECENT_MATTERS_MAX, |one| one.sender.public, &mut more);
     let conversations =
@@ -51,6 +57,7 @@ pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp, zone: &Zone)
         first("events", events(story.events), RECENT_MATTERS_MAX, |one| one.claimed, &mut more);
     StoryBody {
         orders: orders.map(order).collect(),
+        subscriptions: subscriptions.map(subscription).collect(),
         matters: matters.map(|one| matter(one, disclosed, at, zone)).collect(),
         conversations: conversations.map(conversation).collect(),
         events: events.collect(),
@@ -61,18 +68,9 @@ pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp, zone: &Zone)
 
 pub(crate) fn order(order: Order) -> OrderBody {
     let (money, note) = (&order.settlement, note(&order));
-    let parcel = |Parcel { number, carrier }| ParcelBody { number, carrier };
     OrderBody {
         id: order.id,
-        state: match order.state {
-            OrderState::Placed => api::OrderState::Placed,
-            OrderState::Updated => api::OrderState::Updated,
-            OrderState::Shipped => api::OrderState::Shipped,
-            OrderState::Delivered => api::OrderState::Delivered,
-            OrderState::PartiallyRefunded => api::OrderState::PartiallyRefunded,
-            OrderState::Refunded => api::OrderState::Refunded,
-            OrderState::Cancelled => api::OrderState::Cancelled,
-        },
+        state: order_state(order.state),
         amount: text(money.amount),
         refunded: text((money.refunded.0 > 0).then_some(money.refunded)),
         currency: text(money.currency),
@@ -85,9 +83,27 @@ pub(crate) fn order(order: Order) -> OrderBody {
         channel: order.channel.to_string(),
         source: order.sender.source,
         products: order.products.into_iter().map(product).collect(),
-        parcels: order.parcels.into_iter().map(parcel).collect(),
+        parcels: order.parcels.into_iter().take(PARCELS_MAX).map(parcel).collect(),
         steps: order.steps.into_iter().map(step).collect(),
     }
+}
+
+fn order_state(state: OrderState) -> api::OrderState {
+    match state {
+        OrderState::Placed => api::OrderState::Placed,
+        OrderState::Paid => api::OrderState::Paid,
+        OrderState::Updated => api::OrderState::Updated,
+        OrderState::Shipped => api::OrderState::Shipped,
+        OrderState::PartiallyDelivered => api::OrderState::PartiallyDelivered,
+        OrderState::Delivered => api::OrderState::Delivered,
+        OrderState::PartiallyRefunded => api::OrderState::PartiallyRefunded,
+        OrderState::Refunded => api::OrderState::Refunded,
+        OrderState::Cancelled => api::OrderState::Cancelled,
+    }
+}
+
+fn parcel(one: Shipment) -> ParcelBody {
+    ParcelBody { state: order_state(one.state()), number: one.number, carrier: one.carrier }
 }
 
 fn note(order: &Order) -> Option<String> {
@@ -128,6 +144,29 @@ fn step(Step { step, time, reason, products, details }: Step) -> OrderStepBody {
 
 fn product(Product { id, name, variant, category, quantity, price }: Product) -> ProductBody {
     ProductBody { id, name, variant, category, quantity, price }
+}
+
+fn subscription(one: Subscription) -> SubscriptionBody {
+    SubscriptionBody {
+        id: one.id,
+        plan: one.plan,
+        state: match one.state {
+            SubscriptionState::Running => api::SubscriptionState::Running,
+            SubscriptionState::Paused => api::SubscriptionState::Paused,
+            SubscriptionState::Cancelled => api::SubscriptionState::Cancelled,
+            SubscriptionState::Ended => api::SubscriptionState::Ended,
+        },
+        since: one.since.to_string(),
+        updated_at: one.updated.to_string(),
+        last_step: one.last_step,
+        reason: one.reason,
+        paid_at: text(one.paid.map(|(time, ..)| time)),
+        amount: text(one.paid.and_then(|(_, amount, _)| amount)),
+        currency: text(one.paid.and_then(|(.., currency)| currency)),
+        source: one.sender.source,
+        claimed: one.sender.public,
+        details: one.details,
+    }
 }
 
 pub(crate) fn matter(

@@ -15,7 +15,7 @@ use crate::view::{Url, incomplete, more, number, story, zone_name};
 /// The entries of each list on the profile, at most.
 const LISTED_MAX: usize = 4;
 
-/// The cards that open a profile: open matters, the last conversation, orders and remarks.
+/// The cards that open a profile: open matters, the last conversation, purchases and remarks.
 pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
     // A customer can write to a ticket after its end.
     let is_open = |one: &&MatterBody| one.state == MatterState::Open || one.waiting_since.is_some();
@@ -43,6 +43,9 @@ pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
         }))
         (list("Last conversation", "/conversations", "All conversations", html! {
             @if let Some(last) = recent.conversations.first() { (story::conversation(last)) }
+        }))
+        (list("Subscriptions", "/timeline", "All interactions", html! {
+            @for one in &recent.subscriptions { (story::subscription(one)) }
         }))
         (list("Recent orders", "/orders", "All orders", html! {
             @for one in recent.orders.iter().take(LISTED_MAX) { (story::order(one)) }

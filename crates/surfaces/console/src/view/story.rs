@@ -1,10 +1,10 @@
-//! Matters, orders, conversations and remarks, each as an entry of a list.
+//! Matters, orders, subscriptions, conversations and remarks, each as an entry of a list.
 
 use std::collections::BTreeMap;
 
 use acquaint_api::story::{
     ConversationBody, MatterBody, MatterState, OPT_OUT_DETAIL, OrderBody, OrderState, ProductBody,
-    Side, StoryEventBody, WordsBody,
+    Side, StoryEventBody, SubscriptionBody, SubscriptionState, WordsBody,
 };
 use acquaint_context::{beside_thread, inferred_mark, product_text};
 use maud::{Markup, html};
@@ -58,8 +58,11 @@ pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
 
 pub(crate) fn order(one: &OrderBody) -> Markup {
     let tone = match one.state {
-        OrderState::Placed | OrderState::Updated | OrderState::Shipped => "active",
-        OrderState::Delivered => "good",
+        OrderState::Placed
+        | OrderState::Updated
+        | OrderState::Shipped
+        | OrderState::PartiallyDelivered => "active",
+        OrderState::Paid | OrderState::Delivered => "good",
         OrderState::PartiallyRefunded | OrderState::Refunded => "warn",
         OrderState::Cancelled => "bad",
     };
@@ -86,7 +89,7 @@ pub(crate) fn order(one: &OrderBody) -> Markup {
                     @for parcel in &one.parcels {
                         span {
                             (text(parcel.carrier.as_deref().unwrap_or("parcel"))) " "
-                            (text(&parcel.number))
+                            (text(&parcel.number)) ", " (parcel.state.as_str())
                         }
                     }
                 }
@@ -96,6 +99,35 @@ pub(crate) fn order(one: &OrderBody) -> Markup {
                 @if let Some(part) = &one.refunded { small { (amount(part, "")) " refunded" } }
                 @if one.amount.is_some() && !one.counted { small { "no revenue" } }
             }
+        }
+    }
+}
+
+pub(crate) fn subscription(one: &SubscriptionBody) -> Markup {
+    let tone = match one.state {
+        SubscriptionState::Running => "good",
+        SubscriptionState::Paused => "warn",
+        SubscriptionState::Cancelled | SubscriptionState::Ended => "bad",
+    };
+    let name = one.plan.as_deref().or(one.id.as_deref()).unwrap_or("Subscription");
+    let currency = one.currency.as_deref().unwrap_or_default();
+    html! {
+        li {
+            .what {
+                p {
+                    span.badge.(tone) { (one.state.as_str()) } (unverified(one.claimed)) " "
+                    strong { (text(name)) }
+                    @if let Some(reason) = &one.reason { " " (text(reason)) }
+                }
+                small.facts {
+                    span { "since " (day(&one.since)) }
+                    @if let (Some(id), Some(_)) = (&one.id, &one.plan) { span { (text(id)) } }
+                    @if let Some(step) = &one.last_step { span { (text(step)) } }
+                    @if let Some(time) = &one.paid_at { span { "last paid " (day(time)) } }
+                    (details(&one.details))
+                }
+            }
+            @if let Some(total) = &one.amount { p.amount { (amount(total, currency)) } }
         }
     }
 }

@@ -55,3 +55,37 @@ async fn each_fact_stands_once_whatever_follows_it() {
         "{flooded}"
     );
 }
+
+#[tokio::test]
+async fn subscriptions_and_parcels_have_a_state_each() {
+    let surface = Surface::open().await;
+    let mut messages = vec![
+        event(9_000, "Subscription Started", json!({"subscription_id": "S-1", "plan": "Tea club"})),
+        event(8_000, "Subscription Started", json!({"subscription_id": "S-2"})),
+        event(7_000, "Subscription Cancelled", json!({"subscription_id": "S-2"})),
+        event(30, "Order Completed", json!({"order_id": "A-7", "total": "80 EUR"})),
+        event(20, "Order Shipped", json!({"order_id": "A-7", "tracking_number": ["P1", "P2"]})),
+        event(10, "Order Delivered", json!({"order_id": "A-7", "tracking_number": "P1"})),
+    ];
+    // No number of later events hides a subscription.
+    messages.extend((100..160).map(|hours| event(hours, "Seat Booked", json!({}))));
+    surface.batch(BASIC, &messages).await;
+    let context = text(&surface, 2_000).await;
+    for part in [
+        "subscription S-1: running",
+        "subscription S-2: cancelled",
+        "A-7: partially delivered",
+        "parcel P1 delivered; parcel P2 shipped",
+    ] {
+        assert!(context.contains(part), "{part}: {context}");
+    }
+    let profile = surface.get(&format!("{ADA}?fields=story,stage")).await.json();
+    assert_eq!(profile["story"]["subscriptions"][0]["plan"], "Tea club");
+    assert_eq!(profile["stage"]["name"], "purchase");
+    let shipped = surface.get(&format!("{ADA}/orders?state=shipped")).await.json();
+    assert_eq!(shipped["orders"][0]["state"], "partially_delivered");
+    let refund = event(5, "Order Refunded", json!({"order_id": "A-7", "total": "5 EUR"}));
+    surface.batch(BASIC, &[refund]).await;
+    let shipped = surface.get(&format!("{ADA}/orders?state=shipped")).await.json();
+    assert_eq!(shipped["orders"][0]["state"], "partially_refunded");
+}

@@ -17,6 +17,8 @@ pub(crate) const TOPICS: [(&str, &[Measure]); 5] = [
 
 const ORDERS: &[Measure] = &[
     ("orders", "number of orders", Number),
+    ("purchases", "number of orders, or else of payments", Number),
+    ("days_since_purchase", "number of days since the last order or payment", Number),
     ("clv", "lifetime value", Number),
     ("aov", "average order value", Number),
     ("clv.predicted", "expected value in the next year", Number),
@@ -32,7 +34,11 @@ const ORDERS: &[Measure] = &[
     ("rfm.monetary", "grade for spending (1 to 5)", Number),
     ("rfm", "code of the three grades", Text),
     ("cart_abandoned", "have abandoned a cart", Flag),
-    ("cancelled", "have cancelled a subscription", Flag),
+    ("undelivered_parcels", "number of parcels on their way", Number),
+    ("running_subscriptions", "number of running subscriptions", Number),
+    ("paused_subscriptions", "number of paused subscriptions", Number),
+    ("running_plans", "plan of a running subscription", Text),
+    ("cancelled", "have cancelled their last subscription", Flag),
 ];
 
 const SURVEYS: &[Measure] = &[

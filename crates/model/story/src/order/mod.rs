@@ -1,21 +1,29 @@
 //! Orders: all messages with one order id. Each renewal is an order of its own.
 
+mod delivery;
+
 use std::cmp::Reverse;
 
 use acquaint_profile::reading::OrderStep;
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, MessageId, OrderMessage, OrderRules, Settlement, Timestamp};
 
+pub use delivery::Shipment;
+
+use self::delivery::Delivery;
 use crate::fields::{LIST_MAX, extend};
-use crate::{Details, Parcel, Product, Report};
+use crate::subscription::Mention;
+use crate::{Details, Product, Report};
 
 /// The state of an order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "the names are those of the API")]
 pub enum OrderState {
     Placed,
+    Paid,
     Updated,
     Shipped,
+    PartiallyDelivered,
     Delivered,
     PartiallyRefunded,
     Refunded,
@@ -42,13 +50,15 @@ pub struct Order {
     /// The products.
     pub products: Vec<Product>,
     /// The parcels.
-    pub parcels: Vec<Parcel>,
+    pub parcels: Vec<Shipment>,
     /// The latest steps, oldest first.
     pub steps: Vec<Step>,
     /// The last account that a step has named, without any mask.
     pub account: Option<String>,
     /// Whether it began with the payment of an invoice.
     pub is_invoice: bool,
+    /// The subscription that it pays for.
+    pub(crate) subscription: Option<Box<Mention>>,
     /// Whether a refund under its id has failed, and is left out.
     pub has_failed_refund: bool,
 }
@@ -127,19 +137,21 @@ fn order(
                 && matches!(step(report), OrderStep::Shipped | OrderStep::Delivered)
     });
     let first = *reports.iter().min_by_key(|report| step(report))?;
+    let delivery = Delivery::of(&reports);
     let mut order = Order {
         id: first.id.clone(),
-        state: state(&reports, &settlement),
+        state: state(&reports, &settlement, delivery.state()),
         settlement,
         updated: first.time,
         origin: (first.time, first.message_id.clone()),
         sender: first.sender.clone(),
         channel: first.channel.clone(),
         products: Vec::new(),
-        parcels: Vec::new(),
+        parcels: delivery.parcels,
         steps: Vec::new(),
         account,
         is_invoice: step(first) == OrderStep::Placed && first.name.contains("invoice"),
+        subscription: reports.iter().find_map(|one| one.subscription.clone()),
         has_failed_refund: false,
     };
     reports.into_iter().for_each(|report| order.add(report));
@@ -155,24 +167,21 @@ fn named_account(reports: &[&Report], rules: &OrderRules<'_>) -> Option<String> 
 }
 
 /// The state after sorted reports. Cancellation and refunds go before the way of the parcel.
-fn state(reports: &[&Report], settlement: &Settlement) -> OrderState {
-    let on_its_way = |step| match step {
-        OrderStep::Shipped => Some(OrderState::Shipped),
-        OrderStep::Delivered => Some(OrderState::Delivered),
-        _ => None,
-    };
-    let latest = reports.iter().rev().find_map(|report| on_its_way(step(report)));
-    // The status in a table of orders is newer than the dates beside it.
-    let stated = reports.iter().filter_map(|one| on_its_way(one.status.as_ref()?.step)).max();
+fn state(reports: &[&Report], settlement: &Settlement, way: Option<OrderState>) -> OrderState {
     // Segment also reports the changes during a checkout as updates.
     let is_update =
         |one: &&Report| step(one) == OrderStep::Updated && Some(one.time) >= settlement.placed;
     let refund = reports.iter().find(|report| step(report) == OrderStep::Refunded);
-    match (refund, latest.max(stated)) {
+    // Nothing is left to do about an invoice or a renewal that is no order of goods.
+    let mut placements = reports.iter().filter(|one| step(one) == OrderStep::Placed).peekable();
+    let is_payment =
+        placements.peek().is_some() && placements.all(|one| !one.name.contains("order"));
+    match (refund, way) {
         _ if settlement.is_cancelled => OrderState::Cancelled,
         (Some(refund), _) if settlement.is_refunded || refund.id.is_none() => OrderState::Refunded,
         (Some(_), _) => OrderState::PartiallyRefunded,
         (None, Some(state)) => state,
+        (None, None) if is_payment && !settlement.is_unpaid => OrderState::Paid,
         (None, None) if reports.iter().any(is_update) => OrderState::Updated,
         (None, None) => OrderState::Placed,
     }
@@ -187,12 +196,6 @@ impl Order {
         let (step, time) = (step(report), report.time);
         if !report.products.is_empty() && (step <= OrderStep::Updated || self.products.is_empty()) {
             self.products.clone_from(&report.products);
-        }
-        for parcel in &report.parcels {
-            let is_known = self.parcels.iter().any(|known| known.number == parcel.number);
-            if !is_known && self.parcels.len() < LIST_MAX {
-                self.parcels.push(parcel.clone());
-            }
         }
         let products = report.products.iter().filter(|_| report.products != self.products);
         let products = products.map(|product| self.named(product)).collect();
