@@ -2,7 +2,7 @@
 -- made from the messages of servers alone.
 
 CREATE TABLE statements AS
-SELECT p, m, t, kind, traits, if(kind = 'group', i->>'event',
+SELECT p, (i->>'sequence')::UBIGINT seq, t, kind, traits, if(kind = 'group', i->>'event',
     coalesce(i->>'$.context.groupId', x->>'group_id', x->>'account_id')) account
 FROM messages JOIN (SELECT json->'interaction' i FROM lines) ON m = (i->>'messageId')
 WHERE kind = 'group' OR e = 'Account Removed User';
@@ -23,7 +23,7 @@ WHERE began <= t AND (ended IS NULL OR t < ended) GROUP BY ALL HAVING count(DIST
 
 -- The traits of former members remain.
 CREATE TABLE account_traits AS
-SELECT account, name, arg_max(traits->name, (t, m)) newest, max(t) stated
+SELECT account, name, arg_max(traits->name, (t, seq)) newest, max(t) stated
 FROM (SELECT *, unnest(json_keys(traits)) AS name FROM statements WHERE kind = 'group')
 GROUP BY ALL HAVING newest::TEXT != 'null';
 

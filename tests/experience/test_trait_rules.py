@@ -20,7 +20,8 @@ RULES = [(f"t{number}", *kind) for number, kind in enumerate(KINDS)]
 VALUES = ["a", "a", "b", "c", 0, False, None, " ", [], {}]
 CHOSEN = """
 WITH statements AS (
-    SELECT i->>'profileId' p, i->>'messageId' m, epoch_ms((i->>'time')::TIMESTAMPTZ) t, rules.*,
+    SELECT i->>'profileId' p, (i->>'sequence')::UBIGINT m, rules.*,
+        epoch_ms((i->>'time')::TIMESTAMPTZ) t,
         (i->>'trust') = 'public' is_public, list_position(sources, i->>'source') place,
         (i->'traits'->trait)::TEXT v, (i->>'receivedOn')::DATE received
     FROM (SELECT json->'interaction' i FROM read_ndjson_objects($export)), rules

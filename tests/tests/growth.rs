@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_testing::{
     Host, ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, apply_layout,
-    assert_same_bytes, form_cluster, import, join_cluster, run_command, stream::sample,
+    assert_same_bytes, export_without_sequences, form_cluster, import, join_cluster, run_command,
+    stream::sample,
 };
 use serde_json::{Value, json};
 
@@ -21,7 +22,8 @@ const OPTIONS: ServerOptions = ServerOptions {
     sections: "",
     workspace: "",
 };
-const HOW: ImportOptions = ImportOptions { batch_messages: 100, in_flight: 2 };
+/// One batch at a time, because their receipt orders the messages of a visit.
+const HOW: ImportOptions = ImportOptions { batch_messages: 100, in_flight: 1 };
 const SHOPPERS: usize = 8;
 
 /// The first answer to a path that passes a check.
@@ -176,10 +178,12 @@ async fn three_nodes_grow_to_six_under_load() {
     let alone = Server::start(&OPTIONS).await;
     import(&alone, &messages, HOW).await;
     define_segment(&alone).await;
-    let (export, expected) = (alone.export_strong().await, answers(&alone).await);
+    let export = export_without_sequences(alone.export_strong().await);
+    let expected = answers(&alone).await;
     // One old node and one new one of the same zone hold different halves.
     for node in [&nodes[0], &nodes[3]] {
-        assert_same_bytes(&export, &node.export_strong().await, "after the growth");
+        let own = export_without_sequences(node.export_strong().await);
+        assert_same_bytes(&export, &own, "after the growth");
         answers(node).await.iter().zip(&expected).for_each(|(one, other)| assert_eq!(one, other));
         let path = format!("/v1/changes?cursor={}", before["cursor"].as_str().unwrap());
         let (status, changes) = node.get(&path).await;

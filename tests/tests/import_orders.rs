@@ -1,4 +1,4 @@
-//! Equal sets of messages give equal exports, byte for byte.
+//! Equal sets of messages give equal exports, but for their sequences.
 //!
 //! - The order, the batches, concurrent requests, repetitions and the number of groups (one, four
 //!   or seven) make no difference.
@@ -8,10 +8,12 @@
 
 #![allow(clippy::unwrap_used)]
 
+use std::collections::BTreeMap;
 use std::time::Instant;
 
 use acquaint_testing::{
-    ImportOptions, Server, ServerOptions, assert_same_bytes, import, skip, stream,
+    ImportOptions, Server, ServerOptions, assert_same_bytes, export_without_sequences, import,
+    skip, stream,
 };
 use serde_json::Value;
 
@@ -35,7 +37,8 @@ fn lines() -> usize {
 pub(crate) async fn export_without_copies(server: &Server) -> Vec<u8> {
     let export = String::from_utf8(server.export().await).unwrap();
     let lines = export.split_inclusive('\n');
-    String::from_iter(lines.filter(|line| !line.contains(r#""messageId":"statement-copy-"#))).into()
+    let sent = lines.filter(|line| !line.contains(r#""messageId":"statement-copy-"#));
+    export_without_sequences(String::from_iter(sent))
 }
 
 async fn run(way: &Way) -> (Server, Vec<u8>) {
@@ -110,10 +113,16 @@ async fn every_way_is_the_same(messages: Vec<Value>) {
 
 #[tokio::test]
 async fn every_import_of_the_omnichannel_stream_gives_the_same_export() {
-    let Some(messages) = stream::omnichannel(lines()) else {
+    let Some(mut messages) = stream::omnichannel(lines()) else {
         skip("omnichannel", "ACQUAINT_TEST_OMNICHANNEL names no folder");
         return;
     };
+    // Of two messages with one time, the order of receipt decides.
+    let mut first_ids = BTreeMap::new();
+    messages.retain(|one| {
+        let first = first_ids.entry(one["timestamp"].to_string());
+        *first.or_insert_with(|| one["messageId"].clone()) == one["messageId"]
+    });
     every_way_is_the_same(messages).await;
 }
 

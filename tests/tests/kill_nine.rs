@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use acquaint_testing::{
-    ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, assert_same_bytes, import,
-    number_from, seed_from, sized, stream,
+    ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, assert_same_bytes,
+    export_without_sequences, import, number_from, seed_from, sized, stream,
 };
 use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
@@ -229,5 +229,6 @@ async fn nothing_acknowledged_is_lost_or_doubled() {
     let unharmed = Server::start(&ServerOptions::default()).await;
     let how = ImportOptions { batch_messages: 500, in_flight: 4 };
     import(&unharmed, &stream::shuffled(&sent, seed), how).await;
-    assert_same_bytes(&unharmed.export().await, &killed, "killed, against never killed");
+    let [expected, found] = [unharmed.export().await, killed].map(export_without_sequences);
+    assert_same_bytes(&expected, &found, "killed, against never killed");
 }

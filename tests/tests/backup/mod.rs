@@ -17,7 +17,8 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use acquaint_testing::{
-    Host, ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, binary, import,
+    Host, ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, binary,
+    export_without_sequences, import,
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -221,6 +222,9 @@ async fn known(server: &Server) -> Vec<u32> {
     known
 }
 
+/// Compares two nodes, each of which can have received the messages itself.
 pub(crate) async fn assert_same_exports(expected: &Server, found: &Server) {
-    assert_same_bytes(&expected.export_settled().await, &found.export_settled().await, "export");
+    let expected = export_without_sequences(expected.export_settled().await);
+    let found = export_without_sequences(found.export_settled().await);
+    assert_same_bytes(&expected, &found, "export");
 }

@@ -14,7 +14,7 @@ mod returns;
 mod snapshots;
 mod undo;
 
-use acquaint_testing::{Server, TOKEN};
+use acquaint_testing::{Server, TOKEN, without_sequences};
 use serde_json::{Value, json};
 
 use crate::backup::{OPTIONS, assert_same_exports, at, call, metric, succeeds, until};
@@ -126,7 +126,7 @@ async fn assert_same_rows(model: &mut Server, server: &mut Server, except: &str)
             rows.into_iter().filter(|(key, _)| key.starts_with("slot") && !key.contains(except));
         let comparable =
             of_slots.map(|(key, value)| if key.contains("rollup") { key + &value } else { key });
-        std::collections::BTreeSet::from_iter(comparable)
+        std::collections::BTreeSet::from_iter(comparable.map(|row| without_sequences(&row)))
     });
     assert!(!expected.is_empty());
     assert_eq!(

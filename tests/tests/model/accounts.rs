@@ -31,8 +31,7 @@ pub(super) async fn the_interactions_decide_the_accounts(server: &Server) {
     let export = String::from_utf8(server.export_settled().await).unwrap();
     let lines = Vec::from_iter(export.lines().map(|line| line.parse::<Value>().unwrap()));
     let mut interactions = Vec::from_iter(lines.iter().filter_map(|line| line.get("interaction")));
-    interactions
-        .sort_by_key(|one| ["time", "type", "messageId"].map(|name| one[name].as_str().unwrap()));
+    interactions.sort_by_key(|one| ["time", "type", "sequence"].map(|name| one[name].as_str()));
     let begun = std::time::Instant::now();
     while server.get("/v1/accounts").await.1["pending"] != false {
         assert!(begun.elapsed().as_secs() < 60, "the accounts were not derived in time");

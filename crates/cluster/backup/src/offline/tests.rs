@@ -5,7 +5,7 @@
 use std::process::Command;
 
 use acquaint_storage::{GroupId, KeyRange, LogBatch, SlotMap, Store};
-use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, import};
+use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, export_without_sequences, import};
 use serde_json::{Value, json};
 
 use super::open_store;
@@ -28,7 +28,7 @@ async fn send(server: &Server, day: usize) {
 
 /// The export, and the evidence with the digest of the graph.
 async fn state(server: &Server) -> Vec<u8> {
-    let export = server.export_settled().await;
+    let export = export_without_sequences(server.export_settled().await);
     let request = server.http().get(server.url("/v1/identity/evidence")).bearer_auth(TOKEN);
     let evidence = request.send().await.unwrap().error_for_status().unwrap().text().await.unwrap();
     [export, evidence.lines().last().unwrap().into()].concat()

@@ -5,7 +5,7 @@ use std::ops::{Bound, Range};
 
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::rollup::{Entry, FACT_BYTES_MAX, FACT_NAME_BYTES_MAX};
-use acquaint_profile::{Flags, Interaction, Kind, Timestamp, Trust, Value};
+use acquaint_profile::{Flags, Interaction, Kind, Sequence, Timestamp, Trust, Value};
 use serde::{Deserialize, Serialize};
 
 /// The accounts of one customer.
@@ -70,10 +70,13 @@ pub struct TiesBuilder {
     lacks_accounts: bool,
 }
 
+/// A time with the [instant](Sequence::instant) of its message.
+type Moment = (Timestamp, Sequence);
+
 #[derive(Default)]
 struct Statements {
-    joins: BTreeSet<Timestamp>,
-    left: BTreeSet<Timestamp>,
+    joins: BTreeSet<Moment>,
+    left: BTreeSet<Moment>,
     traits: BTreeMap<String, AccountTrait>,
 }
 
@@ -86,7 +89,7 @@ impl TiesBuilder {
         match (interaction.kind, &interaction.event) {
             (Kind::Group, Some(id)) => self.join(id, interaction),
             (Kind::Track, Some(event)) if aliases.is_removal(event) => {
-                self.leave(Reading::of(interaction, aliases).account_id(), interaction.time);
+                self.leave(Reading::of(interaction, aliases).account_id(), interaction);
             }
             _ => {}
         }
@@ -103,7 +106,7 @@ impl TiesBuilder {
             return;
         }
         let account = self.accounts.entry(id.to_owned()).or_default();
-        account.joins.insert(message.time);
+        account.joins.insert((message.time, message.sequence.instant()));
         for (name, value) in &message.traits {
             let known = account.traits.get(name);
             if known.is_some_and(|known| known.entry.time > message.time) {
@@ -130,13 +133,15 @@ impl TiesBuilder {
         }
     }
 
-    fn leave(&mut self, id: Option<String>, time: Timestamp) {
-        let left = match id {
-            None => &mut self.left_all,
-            Some(id) if self.admits(&id) => &mut self.accounts.entry(id).or_default().left,
-            Some(_) => return,
+    fn leave(&mut self, id: Option<String>, message: &Interaction) {
+        let Some(id) = id else {
+            self.left_all.insert(message.time);
+            return;
         };
-        left.insert(time);
+        if self.admits(&id) {
+            let account = self.accounts.entry(id).or_default();
+            account.left.insert((message.time, message.sequence.instant()));
+        }
     }
 
     /// The ties. At the time of a `group` message, only a removal that names its account wins.
@@ -144,9 +149,10 @@ impl TiesBuilder {
     pub fn finish(self) -> Ties {
         let accounts = self.accounts.into_iter().map(|(id, Statements { joins, left, traits })| {
             let mut tie = Tie { traits, ..Tie::default() };
-            for start in joins {
+            for (start, instant) in joins {
                 let of_all = self.left_all.range((Bound::Excluded(start), Bound::Unbounded)).next();
-                match left.range(start..).next().into_iter().chain(of_all).min() {
+                let own = left.range((start, instant)..).next().map(|(time, _)| time);
+                match own.into_iter().chain(of_all).min() {
                     None => tie.since = tie.since.or(Some(start)),
                     // The message repeats a membership that had not ended yet.
                     Some(end) if tie.ended.last().is_some_and(|last| last.end == *end) => {}

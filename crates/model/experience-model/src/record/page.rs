@@ -82,7 +82,14 @@ impl Entry {
         let lengths = lists.iter().map(|list| list.len()).collect();
         let all = lists.iter().flat_map(|list| list.iter());
         let properties = all.map(|(path, values)| (paths.index(&path.0), values)).collect();
-        let page = Page { shapes: shapes.values, paths: paths.values, lengths, properties, rows, sequences };
+        let page = Page {
+            shapes: shapes.values,
+            paths: paths.values,
+            lengths,
+            properties,
+            rows,
+            sequences,
+        };
         let written =
             bincode::serde::encode_into_std_write(page, bytes, bincode::config::standard());
         written.map(drop).map_err(|error| PageError(error.to_string()))
@@ -91,9 +98,11 @@ impl Entry {
     /// The entries of a page.
     pub fn read_page(bytes: &[u8]) -> Result<Vec<Self>, PageError> {
         let config = bincode::config::standard().with_limit::<DECODED_BYTES_MAX>();
-        let (Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows, sequences }, _) =
-            bincode::serde::decode_from_slice(bytes, config)
-                .map_err(|error| PageError(error.to_string()))?;
+        let (
+            Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows, sequences },
+            _,
+        ) = bincode::serde::decode_from_slice(bytes, config)
+            .map_err(|error| PageError(error.to_string()))?;
         let properties = lists(&paths, &lengths, properties)?;
         let (mut entries, mut time) = (Vec::with_capacity(rows.len() + 1), Timestamp(0));
         let mut sequences = sequences.into_iter();

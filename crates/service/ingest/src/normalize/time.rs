@@ -26,7 +26,7 @@ use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Timestamp};
 
 use super::consents::{Consents, is_imported, is_undated};
-use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, readable, microseconds_of};
+use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, microseconds_of, readable};
 
 /// The longest delay between `sentAt` and the receipt that shows no slow clock.
 const LATENCY_MS_MAX: i64 = 5 * 60 * 1_000;

@@ -17,6 +17,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{Hosts, LayoutRow};
 use acquaint_storage::{GroupId, KeyRange, Order};
+use acquaint_testing::export_without_sequences;
 use futures::future::try_join_all;
 use serde_json::json;
 
@@ -57,7 +58,8 @@ async fn exports(node: &Arc<Node>) -> Vec<String> {
     node.local.catch_up().await.unwrap();
     let mut exports = Vec::new();
     for workspace in 1..=4 {
-        exports.push(export_of(node, &caller_of(node, workspace)).await);
+        let export = export_of(node, &caller_of(node, workspace)).await;
+        exports.push(String::from_utf8(export_without_sequences(export)).unwrap());
     }
     exports
 }

@@ -8,6 +8,7 @@ use acquaint_api::profiles::{ExplanationVerdict, FactRequest, FactStatement, Loo
 use acquaint_customer_view::TimelineOptions;
 use acquaint_query::LookupOptions;
 use acquaint_reports::ExportTimes;
+use acquaint_testing::export_without_sequences;
 use serde_json::{Value, json};
 
 use super::support::{caller, export, ingest, key, lookup, lookup_with, open, track};
@@ -212,7 +213,8 @@ async fn explain_shows_the_way() {
     node.shutdown().await;
 }
 
-/// The same messages in another order, in other batches and twice give the same bytes.
+/// The same messages in another order, in other batches and twice give the same bytes, but for
+/// their sequences.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_export_does_not_tell_how_things_came_in() {
     let mut exports = Vec::new();
@@ -233,7 +235,7 @@ async fn an_export_does_not_tell_how_things_came_in() {
                 ingest(&node, &messages).await;
             }
         }
-        exports.push(export(&node).await);
+        exports.push(String::from_utf8(export_without_sequences(export(&node).await)).unwrap());
         node.shutdown().await;
     }
     assert_eq!(exports[0].lines().count(), 5, "{}", exports[0]);

@@ -15,7 +15,9 @@ use acquaint_storage::{GroupId, Key, Read};
 use serde_json::{Value, json};
 
 use super::feed_reader::state;
-use super::support::{assert_same, caller, ingest, lookup, open, state_as, try_ingest, until};
+use super::support::{
+    assert_same, caller, comparable, ingest, lookup, open, state_as, try_ingest, until,
+};
 
 const GROUP: GroupId = GroupId::Anchors(0);
 
@@ -33,7 +35,8 @@ async fn send(node: &Node, source: &str, numbers: Range<i64>) {
 
 fn rollups(node: &Node) -> BTreeMap<String, String> {
     state_as(node, |key, row| {
-        matches!(key, Key::Rollup { .. } | Key::RollupOverflow { .. }).then(|| format!("{row:?}"))
+        let is_rollup = matches!(key, Key::Rollup { .. } | Key::RollupOverflow { .. });
+        comparable(key, row).filter(|_| is_rollup)
     })
 }
 

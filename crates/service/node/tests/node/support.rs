@@ -19,8 +19,9 @@ use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
-use acquaint_storage::row::{InteractionRow, StrandRow};
+use acquaint_storage::row::{InteractionRow, RollupRow, SeenRow, StrandRow};
 use acquaint_storage::{GroupId, Key, Order, codec};
+use acquaint_testing::without_sequences;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
@@ -127,7 +128,7 @@ pub(super) fn track(id: &str, user: &str, event: &str) -> Value {
 }
 
 /// All rows of state, without values that depend on time and order: positions, feeds, times of
-/// receipt.
+/// receipt, sequences.
 pub(super) fn state(node: &Node) -> BTreeMap<String, String> {
     state_as(node, comparable)
 }
@@ -144,7 +145,7 @@ pub(super) fn state_as(
             view.for_each(&range, Order::Ascending, |key, value| {
                 let key = Key::decode(key).unwrap();
                 if let Some(value) = show(&key, value) {
-                    rows.insert(key.to_string(), value);
+                    rows.insert(without_sequences(&key.to_string()), value);
                 }
                 ControlFlow::Continue(())
             })
@@ -178,6 +179,15 @@ pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
         Key::Interaction { .. } => {
             let mut row: InteractionRow = codec::decode(value).unwrap();
             row.interaction.received = Timestamp(0);
+            Some(without_sequences(&format!("{row:?}")))
+        }
+        Key::Rollup { .. } | Key::RollupOverflow { .. } => {
+            let row: RollupRow = codec::decode(value).unwrap();
+            Some(without_sequences(&format!("{row:?}")))
+        }
+        Key::Seen { .. } => {
+            let mut row: SeenRow = codec::decode(value).unwrap();
+            row.row.0[..8].fill(0);
             Some(format!("{row:?}"))
         }
         Key::Strand { .. } => {

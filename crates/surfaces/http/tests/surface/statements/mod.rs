@@ -10,6 +10,7 @@ pub(crate) mod purposes;
 mod receivers;
 mod retries;
 mod senders;
+mod sequence;
 
 use axum::body::Body;
 use axum::http::Request;

@@ -15,7 +15,7 @@ fn sorted(preferences: &Value) -> Vec<String> {
 #[tokio::test]
 async fn both_reads_agree_and_a_response_names_what_it_replaced() {
     let surface = Surface::open().await;
-    let fast = json!({"type": "identify", "userId": "ada", "timestamp": ago(-200),
+    let fast = json!({"type": "identify", "userId": "ada", "timestamp": ago(-2),
         "traits": {"preferences": {"Food Wish": "fish"}}});
     surface.batch(BASIC, &[fast]).await;
     let one = |value: &str| json!({"value": value});

@@ -66,7 +66,7 @@ async fn a_matter_gets_an_id_and_only_an_open_one_closes() {
     let stated = state(&surface, TOKEN, "Promise Made", json!({"text": "a lid"})).await.json();
     // The clock of this sender is ahead.
     let mut tracked = event(0, "Promise Made", json!({"what": "a call", "due_at": "Friday"}));
-    tracked["timestamp"] = json!(ago(-120));
+    tracked["timestamp"] = json!(ago(-2));
     let verdict = surface.batch(BASIC, &[tracked]).await[0].take();
     assert!(verdict["detail"].as_str().unwrap().starts_with("invalid `due_at`"), "{verdict}");
     let kept = state(&surface, TOKEN, "Promise Kept", json!({})).await;

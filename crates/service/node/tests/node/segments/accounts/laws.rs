@@ -32,7 +32,8 @@ fn message(rng: &mut StdRng, start: i64, number: usize) -> Value {
 }
 
 async fn check(shop: &Shop, sent: &mut [Value], place: &str) {
-    sent.sort_by_key(|one| ["timestamp", "type", "messageId"].map(|name| one[name].to_string()));
+    // The sort is stable, so the messages of one time keep the order of their receipt.
+    sent.sort_by_key(|one| ["timestamp", "type"].map(|name| one[name].to_string()));
     let mut gold = BTreeSet::new();
     for id in ACCOUNTS {
         let (mut members, mut traits) = (BTreeSet::new(), BTreeMap::new());
