@@ -90,7 +90,7 @@ pub struct Workspace {
     pub retention: Option<RetentionRow>,
     /// The latest undo of an import.
     pub undo: Option<UndoRow>,
-    /// Whether it has messages under the ids of things.
+    /// Whether it has messages under the ids of things, or orders that can move.
     pub has_things: bool,
 }
 
@@ -159,7 +159,7 @@ impl Workspace {
         self.has_things = has_things;
     }
 
-    /// Whether it has had a message under the id of a thing.
+    /// Whether it has had a message under the id of a thing, or an order that can move.
     pub fn has_things(&self) -> bool {
         self.has_things
     }

@@ -19,10 +19,10 @@ use crate::row::{
     AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, DeadLetterRow,
     DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition,
     FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
-    OutboxRow, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow,
-    RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow,
-    StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow, WebhookRow,
-    WorkspaceNameRow, WorkspaceRow,
+    OfThingRow, OutboxRow, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow,
+    RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
+    StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
+    WebhookRow, WorkspaceNameRow, WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -74,6 +74,7 @@ const TYPES: &[NamedType] = types![
     MembershipRow,
     NodeRow,
     NotableRow,
+    OfThingRow,
     OutboxRow,
     PositionRow,
     QuotasRow,

@@ -7,9 +7,8 @@
 use acquaint_access::Workspace;
 use acquaint_profile::reading::{OptOuts, Reading, Shelf};
 use acquaint_profile::rollup::TraitRules;
-use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
-use acquaint_storage::row::ReadingRow;
-use acquaint_storage::{InteractionId, Key, Slot};
+use acquaint_profile::{Interaction, Rollup};
+use acquaint_storage::row::{NotableRow, ReadingRow};
 
 /// The rules by which the anchors groups have to read a workspace.
 pub fn reading_of(workspace: &Workspace) -> ReadingRow {
@@ -20,11 +19,16 @@ pub fn reading_of(workspace: &Workspace) -> ReadingRow {
     }
 }
 
-/// The rollup of one interaction with its part in the story and its opt-out, and its shelf if it is
-/// notable.
-pub fn indexed(interaction: &Interaction, rules: &ReadingRow) -> (Rollup, Option<Shelf>) {
+/// The rollup of one interaction with its part in the story and its opt-out, and its shelf with
+/// the row there if it is notable.
+pub fn indexed(
+    interaction: &Interaction,
+    rules: &ReadingRow,
+) -> (Rollup, Option<(Shelf, NotableRow)>) {
     let reading = Reading::of(interaction, &rules.aliases);
-    (rollup_by(&reading, &rules.opt_outs, &rules.trait_rules), reading.role.shelf())
+    let notable =
+        reading.role.shelf().map(|shelf| (shelf, NotableRow { things: reading.things() }));
+    (rollup_by(&reading, &rules.opt_outs, &rules.trait_rules), notable)
 }
 
 /// The rollup that the groups have for an interaction once they follow the rules of its workspace.
@@ -37,14 +41,4 @@ fn rollup_by(reading: &Reading<'_>, opt_outs: &OptOuts, trait_rules: &TraitRules
     let mut rollup = Rollup::of(reading.interaction).with_story(reading);
     rollup.apply_trait_rules(trait_rules);
     rollup.with_opt_out(reading, opt_outs).with_decisions(reading.interaction)
-}
-
-/// The key of an interaction on a shelf of the index.
-pub(crate) fn notable_key(
-    (workspace, anchor, row): (WorkspaceId, IdentifierId, InteractionId),
-    interaction: &Interaction,
-    shelf: Shelf,
-) -> Key {
-    let (public, time) = (interaction.trust != Trust::Server, interaction.time);
-    Key::Notable { slot: Slot::of(&anchor), workspace, anchor, public, shelf, time, row }
 }

@@ -4,20 +4,14 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Side};
+use acquaint_profile::reading::{MatterKind, MatterStep, Role, Side};
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, MessageId, Timestamp, Zone};
-use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
-use crate::report::id_names;
 use crate::waiting::is_awaiting_customer;
 use crate::{Details, Due, Mood, Report, Thread, Topic, Turns};
 
-/// The letters of a made id. Without digits, no mask takes it for a phone number.
-const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
-/// Their number in an id.
-const ID_LETTERS: u32 = 7;
 /// The time within which a help desk reports a reply and the status that it sets, in any order.
 const SAME_ACT_MS: i64 = 60_000;
 
@@ -82,19 +76,6 @@ pub struct Matter {
     pub link: Option<String>,
     /// Whether a server has reported a step. Public keys then change nothing.
     has_server: bool,
-}
-
-/// The id of a matter that is opened without one. It depends only on the message id.
-pub fn made_matter_id(reading: &Reading<'_>) -> Option<String> {
-    let Role::Matter(kind, MatterStep::Opened) = reading.role else {
-        return None;
-    };
-    reading.id(id_names(reading)).is_none().then(|| {
-        let hash = xxh3_64(reading.interaction.message_id.as_str().as_bytes());
-        let letters =
-            (0..ID_LETTERS).map(|at| char::from(LETTERS[(hash >> (4 * at)) as usize % 16]));
-        format!("{}-{}", &kind.as_str()[..1], String::from_iter(letters))
-    })
 }
 
 /// Joins sorted reports. A step that names no matter is added to `events`.

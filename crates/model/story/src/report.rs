@@ -16,11 +16,9 @@ use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, marked_internal, short};
 use crate::subscription::Mention;
 use crate::text::clipped;
-use crate::thing::marks::{Payment, is_move};
 use crate::waiting::Courtesy;
 use crate::{
-    Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, made_matter_id,
-    waiting,
+    Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, waiting,
 };
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
@@ -98,9 +96,6 @@ pub struct Report {
     pub(crate) subject_hash: Option<u64>,
     /// The id of the conversation of a matter, without any mask.
     pub(crate) conversation: Option<String>,
-    pub(crate) payment: Option<Box<Payment>>,
-    /// Whether it names nobody, and is in the story through the id of its thing.
-    pub(crate) is_by_id: bool,
     /// Whether it ends a case that has moved to another customer.
     pub(crate) is_move: bool,
     /// Whether it ends a ticket whose first response nobody has recorded.
@@ -169,7 +164,7 @@ impl Report {
             products: Vec::new(),
             parcels: Vec::new(),
             details: Details::new(),
-            key: key(ids).or_else(|| made_matter_id(sent)),
+            key: key(ids).or_else(|| sent.made_matter_id()),
             link: key(&["ticket_id", "conversation_id"]),
             agent_key: key(&["agent_id"]),
             entry: sent.order_entry(),
@@ -178,9 +173,7 @@ impl Report {
             series: 0,
             subject_hash: has_people.then(|| subject_hash(sent)).flatten(),
             conversation: is_matter.then(|| key(&["conversation_id"])).flatten(),
-            payment: Payment::of(sent),
-            is_by_id: interaction.is_by_id(),
-            is_move: is_move(sent),
+            is_move: sent.is_move(),
             is_response_unknown: is_matter
                 && sent.value(&["first_response"]).and_then(Value::as_str) == Some("unknown"),
             is_resolution: waiting::is_resolution(sent, side),
@@ -342,7 +335,7 @@ fn is_reported(reading: &Reading<'_>, side: Option<Side>) -> bool {
 }
 
 /// The properties with the id of the order, matter or conversation of an interaction.
-pub(crate) fn id_names(reading: &Reading<'_>) -> &'static [&'static str] {
+fn id_names(reading: &Reading<'_>) -> &'static [&'static str] {
     match reading.role {
         Role::Order(_) => ORDER_IDS,
         Role::Matter(kind @ MatterKind::Ticket, _) if reading.id(kind.ids()).is_none() => {

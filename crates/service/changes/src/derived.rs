@@ -2,8 +2,7 @@
 //!
 //! | cause | found by |
 //! |---|---|
-//! | a message of the customer | the feed |
-//! | a message under the id of one of their things | the feed, and the rows of holders |
+//! | a message of the customer, or a step of one of their things | the feed |
 //! | a change of one of their accounts | the journal of the evaluator |
 //! | a definition | its hash in the cursor |
 //!
@@ -111,13 +110,7 @@ impl Request {
         };
         let from = feed_cursor(&cursor.groups)?;
         let mut accounts = feed_cursor(accounts)?;
-        // A holder whom the rows lack would be missed, unless the reader has yet to hear of them.
-        if workspace.has_things() && complete.is_none_or(|complete| !complete.includes(&from)) {
-            let page = ChangesPage { cursor: from, more: true, changes: Vec::new() };
-            return Ok(Named::new(&page).finish(changes, page, (definitions, &accounts)));
-        }
-        let holders = rows.as_ref().filter(|_| workspace.has_things());
-        let listed = Listed { has_details: self.has_details, holders, ..Listed::new(context) };
+        let listed = Listed { has_details: self.has_details, ..Listed::new(context) };
         let read = listed.read(&changes.local.replica().feed, &from, self.limit)?;
         let (mut page, touched) = read.ok_or_else(expired)?;
         page.more |= !self.progress.is_current;

@@ -26,14 +26,13 @@ use acquaint_customer_view::{
     sample_message_ids,
 };
 use acquaint_error::Error;
-use acquaint_experience_rows::customers::Rows;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::{
     Cause, IdentifierId, ProfileChange, Reader, RowPrefix, RowValue, StrandId,
 };
 use acquaint_replica::LocalReplica;
 use acquaint_storage::GroupId;
-use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
+use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
@@ -42,8 +41,6 @@ pub use derived::DerivedProgress;
 /// The pause after the first news that end a wait. Changes of the same moment are then one page.
 const GATHER_TIME: Duration = Duration::from_millis(20);
 
-/// The holders of one thing that a page names. With more, every customer has changed.
-const HOLDERS_MAX: usize = 256;
 /// Sources of a strand whose messages are samples.
 const SOURCES_MAX: usize = 4;
 /// Sample messages of one change.
@@ -218,8 +215,8 @@ struct Listed<'c, 'a> {
     consents_bytes: u64,
     /// Whether changes have their causes, and not only ids and sections.
     has_details: bool,
-    /// The holders of things, if their steps count as changes of them.
-    holders: Option<&'c Rows<'c>>,
+    /// The things whose customers the page has, each with the facts of a change.
+    things: BTreeSet<(acquaint_profile::IdentifierId, FactSections)>,
     touched: Touched,
 }
 
@@ -238,7 +235,7 @@ impl<'c, 'a> Listed<'c, 'a> {
             consents: BTreeMap::new(),
             consents_bytes: 0,
             has_details: true,
-            holders: None,
+            things: BTreeSet::new(),
             touched: Touched::new(),
         }
     }
@@ -279,11 +276,11 @@ impl<'c, 'a> Listed<'c, 'a> {
                 for added in added {
                     let owner =
                         self.owners.of(self.context, added.anchor, added.strand, added.day)?;
-                    match owner {
-                        Some(owner) => self.add_messages(owner, added.facts)?,
-                        // Identity reports the profile of a new anchor later, and never a thing.
-                        None => self.add_step(IdentifierId(added.anchor.0))?,
+                    // Identity reports the profile of a new anchor later, and never a thing.
+                    if let Some(owner) = owner {
+                        self.add_messages(owner, added.facts)?;
                     }
+                    self.add_things(&added)?;
                 }
             }
             FeedChange::Profiles { changes, members } => {
@@ -322,18 +319,16 @@ impl<'c, 'a> Listed<'c, 'a> {
         Ok(())
     }
 
-    /// Adds a message under the id of a thing. It changes only what is derived for its holders.
-    fn add_step(&mut self, thing: IdentifierId) -> Result<(), Error> {
-        let Some(rows) = self.holders else { return Ok(()) };
-        let holders = rows.holders(thing, HOLDERS_MAX + 1)?;
-        if holders.len() > HOLDERS_MAX {
-            self.changes.push(everything(AllChanged::TooMany));
+    /// Adds the customers whom messages reach through the id of an order, a ticket or the like.
+    fn add_things(&mut self, added: &AddedInteractions) -> Result<(), Error> {
+        if added.facts.contains(FactSections::ONLY_ACTIVITY) {
             return Ok(());
         }
-        for holder in holders {
-            if !self.context.disclosure.needs_consent() || self.has_consent(holder)? != Some(false)
-            {
-                self.touch(holder, FactSections::EVENTS);
+        for thing in self.context.things_behind(added.anchor, added.strand, added.day)? {
+            if self.things.insert((thing, added.facts)) {
+                for holder in self.context.holders_of(thing)? {
+                    self.add_messages(holder, added.facts)?;
+                }
             }
         }
         Ok(())

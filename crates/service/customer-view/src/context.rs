@@ -80,6 +80,8 @@ pub struct ReadContext<'a> {
     pub dependencies: RefCell<Option<Dependencies>>,
     /// The serving rules, and the number of pending rows.
     serving: Arc<ServingState>,
+    /// The number of anchors groups, each of which has a part of the index of things.
+    pub anchors_groups: u16,
     /// The last identity rows.
     recent: RecentRows,
     /// Whether errors may name the profiles that share an identifier.
@@ -148,6 +150,7 @@ impl<'a> ReadContext<'a> {
             local: None,
             dependencies: RefCell::default(),
             serving,
+            anchors_groups: replica.slot_map.anchors_groups,
             recent: RecentRows::default(),
             names_sharers: false,
             trail: None,
@@ -388,7 +391,9 @@ impl<'a> ReadContext<'a> {
     /// The same for a reader of only some parts. The others lack entries.
     pub fn fold_parts(&self, profile: &ProfileView, wanted: Parts) -> Result<Folded, Error> {
         let spent_before = self.view.spent();
-        let sum = self.sum_of(profile, wanted)?;
+        let (parts, lacks_things) = self.parts(profile)?;
+        let mut sum = self.sum_of(profile, parts, wanted)?;
+        sum.lacks_things = lacks_things;
         // A response names all truncated sections, also those that it does not have.
         if sum.reader.may_hide_truncation(&sum.rollup) {
             self.view.refund(self.view.spent() - spent_before);
@@ -397,29 +402,36 @@ impl<'a> ReadContext<'a> {
         Ok(sum.into())
     }
 
-    /// The same for a check of consents, which does not ask whether other parts are truncated.
+    /// The same for a check of consents, which does not ask whether other parts are truncated. It
+    /// lacks the steps of things, which state no consent.
     pub fn fold_consents(&self, profile: &ProfileView) -> Result<Folded, Error> {
-        Ok(self.sum_of(profile, Parts::default())?.into())
+        let parts = extent(&self.workspace.namespaces, profile);
+        Ok(self.sum_of(profile, parts, Parts::default())?.into())
     }
 
     /// The latest decision of a trusted sender and of a page on each purpose, whether it is in
     /// force or not.
     pub fn latest_decisions(&self, profile: &ProfileView) -> Result<Consents, Error> {
-        Ok(self.add_up(profile, Parts::default())?.rollup.consents)
+        let parts = extent(&self.workspace.namespaces, profile);
+        Ok(self.add_up(parts, Parts::default())?.rollup.consents)
     }
 
-    fn sum_of(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
-        let mut sum = self.add_up(profile, wanted)?;
+    fn sum_of(
+        &self,
+        profile: &ProfileView,
+        parts: Vec<Part>,
+        wanted: Parts,
+    ) -> Result<Fold<'_>, Error> {
+        let mut sum = self.add_up(parts, wanted)?;
         self.settle_consents(profile, &sum.consents, &mut sum.rollup.consents)?;
         self.narrow_consents(profile, &mut sum.rollup.consents, None);
         Ok(sum)
     }
 
     /// The plain sum of the parts of a profile.
-    pub(crate) fn add_up(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
+    fn add_up(&self, parts: Vec<Part>, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.empty_fold();
         sum.reader = PartReader::new(wanted);
-        let parts = extent(&self.workspace.namespaces, profile);
         let whole: Vec<_> =
             (parts.iter().filter(|part| part.is_whole())).map(|part| part.anchor).collect();
         let found = sum.add_whole(&whole)?;
@@ -432,6 +444,7 @@ impl<'a> ReadContext<'a> {
             }
             sum.add_part(part)?;
         }
+        sum.parts = parts;
         Ok(sum)
     }
 
@@ -440,9 +453,9 @@ impl<'a> ReadContext<'a> {
         Fold::new(&self.view, self.workspace, FOLD_ROWS_MAX, self.part_bytes_max)
     }
 
-    /// The parts of a profile, which this node has at least in part.
+    /// The parts of a profile and of its things, which this node has at least in part.
     pub fn extent(&self, profile: &ProfileView) -> Result<Vec<Part>, Error> {
-        let parts = extent(&self.workspace.namespaces, profile);
+        let (parts, _) = self.parts(profile)?;
         self.check_presence(&parts)?;
         Ok(parts)
     }

@@ -28,6 +28,7 @@ mod reads;
 mod safeguards;
 mod samples;
 mod story;
+mod things;
 pub mod timeline;
 mod vertices;
 
@@ -49,7 +50,8 @@ pub use reads::pool::ReadPool;
 pub use reads::{Reads, names_sharers};
 pub use samples::sample_message_ids;
 pub use story::index::shelves;
-pub use story::things::{Joined, Steps};
 pub use story::{Told, WholeStory};
+pub use things::Held;
+pub use things::thing::{HOLDERS_MAX, Thing, ThingMessage};
 pub use timeline::event_names::{EventNames, event_name};
 pub use timeline::options::TimelineOptions;

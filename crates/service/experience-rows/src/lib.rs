@@ -11,7 +11,6 @@ mod definitions;
 pub mod journal;
 pub mod queues;
 pub mod records;
-mod things;
 
 use acquaint_error::Error;
 use serde::Serialize;

@@ -9,7 +9,7 @@ use acquaint_profile::{Day, StrandId};
 use acquaint_storage::row::{AddedInteractions, FactSections};
 use parking_lot::Mutex;
 
-use crate::Customer;
+use crate::{Customer, Workers};
 
 /// The members and strands of a profile that is kept until its evaluation.
 const KEPT_PARTS_MAX: usize = 32;
@@ -67,6 +67,38 @@ impl Changed {
         let view = self.view.clone().map_or_else(|| context.customer(id), |view| Ok(Some(view)))?;
         Ok(view.map(Customer::new))
     }
+}
+
+/// The profiles that interactions reach through the ids of orders, tickets and the like.
+pub(crate) fn through_things(
+    workers: &mut Workers<'_>,
+    anchors: &[(acquaint_profile::IdentifierId, Places)],
+) -> Result<Profiles, Error> {
+    let mut profiles = Profiles::new();
+    if !workers.context().workspace.has_things() {
+        return Ok(profiles);
+    }
+    let found = workers.map(anchors, |context, (anchor, places)| {
+        let mut things = Vec::new();
+        for (&(strand, day), &change) in places.iter().filter(|one| *one.1 != Change::Activity) {
+            let behind = context.things_behind(*anchor, strand, day)?;
+            things.extend(behind.into_iter().map(|thing| (thing, change)));
+        }
+        Ok(things)
+    })?;
+    // Many messages can be about one thing, whose customers are read once.
+    let mut things = BTreeMap::new();
+    for (thing, change) in found.into_iter().flatten() {
+        change.raise(&mut things, thing);
+    }
+    let things = Vec::from_iter(things);
+    let holders = workers.map(&things, |context, (thing, _)| context.holders_of(*thing))?;
+    for ((_, change), holders) in things.into_iter().zip(holders) {
+        for id in holders {
+            change.raise(&mut profiles, id);
+        }
+    }
+    Ok(profiles)
 }
 
 /// Finds the profiles of interactions, on several threads whose views have the same identity.

@@ -24,7 +24,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use crate::Workers;
-use crate::change::{Change, Changed, Owners, Places, Profiles};
+use crate::change::{Change, Changed, Owners, Places, Profiles, through_things};
 
 /// The different anchors and profile ids after which no further page of the feed is read.
 const SUBJECTS_ENOUGH: usize = 4_096;
@@ -213,11 +213,6 @@ impl WorkspaceChanges {
         self.ids.len() + self.added.len()
     }
 
-    /// The anchors with new or revised interactions.
-    pub fn anchors(&self) -> impl Iterator<Item = IdentifierId> {
-        self.added.keys().copied()
-    }
-
     fn has_revision(&self) -> bool {
         self.added.values().flat_map(Places::values).any(|change| *change == Change::Revision)
     }
@@ -258,7 +253,7 @@ impl WorkspaceChanges {
         let found = workers
             .map(&anchors, |context, (anchor, places)| owners.of(context, *anchor, places))?;
         let mut profiles = self.ids;
-        for (id, change) in found.into_iter().flatten() {
+        for (id, change) in found.into_iter().flatten().chain(through_things(workers, &anchors)?) {
             change.raise(&mut profiles, id);
         }
         let mut views = owners.into_views();

@@ -50,7 +50,7 @@ pub(crate) fn document(
     document.currency = orders.currency;
     if folded.has_texts {
         let disclosed = context.disclosed_of(view, folded);
-        timeline::latest(context, &disclosed, view, folded, INTERACTIONS_MAX, |interaction| {
+        timeline::latest(context, &disclosed, folded, INTERACTIONS_MAX, |interaction| {
             add_texts(&mut document, interaction);
             // The texts are not larger than their rows, which the page counts.
             Ok(0)

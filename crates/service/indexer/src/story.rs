@@ -37,7 +37,7 @@ pub(crate) fn add_story(
 ) -> Result<(), Error> {
     let disclosed = context.disclosed_of(view, folded);
     let (mut reports, _) =
-        context.own_reports(view, folded, &disclosed, Depth::Notable, whole_report)?;
+        context.shelved_reports(view, folded, &disclosed, Depth::Notable, whole_report)?;
     // The lists have limits, within which a public key displaces nothing of a server.
     reports.sort_by(|a, b| (a.sender.public, Reverse(a)).cmp(&(b.sender.public, Reverse(b))));
     for report in &reports {

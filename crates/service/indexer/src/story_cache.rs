@@ -1,6 +1,6 @@
 //! Keeps the searchable part of stories, so that a click does not read a whole story again.
 //!
-//! An entry holds while the profile has the same members, settings and number of notable
+//! An entry holds while the profile has the same members, things, settings and number of notable
 //! interactions. The indexer clears the cache when the feed reports a change of stored ones.
 
 use std::mem::take;
@@ -25,8 +25,8 @@ type Key = (WorkspaceId, ProfileId);
 
 struct Entry {
     view: ProfileView,
-    /// The number of notable interactions, and the hash of the settings.
-    state: (u64, u64),
+    /// The number of notable interactions, and the hashes of the settings and of the parts.
+    state: (u64, u64, u64),
     document: ProfileDocument,
     bytes: usize,
 }
@@ -77,7 +77,7 @@ impl Stories<'_> {
         if is_counted && rollup.story.notable == 0 {
             return Ok(document);
         }
-        let state = (rollup.story.notable, context.workspace.settings_hash);
+        let state = (rollup.story.notable, context.workspace.settings_hash, folded.hash_of_parts());
         let holds = |entry: &Arc<Entry>| is_counted && entry.state == state && entry.view == *view;
         let (Self::Kept(cache) | Self::Read(cache)) = self;
         if let Some(entry) = cache.0.get(&key).filter(holds) {

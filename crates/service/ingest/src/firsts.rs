@@ -2,7 +2,8 @@
 //!
 //! - From the first order of a server on, the profiles of a workspace without configured sources
 //!   of orders count only the orders of servers. An imported order is no such first one.
-//! - From the first message that names nobody on, reads look for such messages.
+//! - From the first message that names nobody on, or the first order that can move, reads look
+//!   for the things of a customer.
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
@@ -30,7 +31,7 @@ impl Ingest {
         if !sources.server_seen && has(switches) {
             self.record(RegistryCommand::SeeServerOrder { workspace: workspace.id }).await?;
         }
-        if !workspace.has_things() && has(Interaction::is_by_id) {
+        if !workspace.has_things() && has(|one| one.is_by_id() || one.may_move_order()) {
             self.record(RegistryCommand::SeeThing { workspace: workspace.id }).await?;
         }
         Ok(())

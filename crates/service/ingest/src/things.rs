@@ -1,9 +1,8 @@
 //! Messages that name nobody, and are stored under the id of an order, a ticket or the like.
 
 use acquaint_access::Workspace;
-use acquaint_profile::reading::Reading;
+use acquaint_profile::reading::{Reading, is_name_of_thing};
 use acquaint_profile::{Identifiers, Interaction};
-use acquaint_story::{is_name_of_thing, thing_of_step};
 
 /// The identifiers of a message before its thing is known.
 pub(crate) fn provisional(workspace: &Workspace) -> Option<Identifiers> {
@@ -12,7 +11,7 @@ pub(crate) fn provisional(workspace: &Workspace) -> Option<Identifiers> {
 
 /// The identifiers of a step without a customer. None unless it has a thing.
 pub(crate) fn of_step(workspace: &Workspace, step: &Interaction) -> Option<Identifiers> {
-    named(workspace, &thing_of_step(&Reading::of(step, &workspace.story.aliases))?)
+    named(workspace, &Reading::of(step, &workspace.story.aliases).thing_of_step()?)
 }
 
 /// Whether these identifiers of an exported message are those of a thing.

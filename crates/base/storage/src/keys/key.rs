@@ -14,6 +14,7 @@
 //! 0x2000 | k       anchors-k          b stored bytes      workspace
 //!                                     e fence
 //!                                     f refolds
+//!                                     k of a thing        workspace thing tie anchor time row
 //!                                     l slots
 //!                                     n refold sums
 //!                                     o outbox            index seq
@@ -47,7 +48,7 @@
 //! - The rows of section 0x4000 belong to no group: snapshots, installs and digests leave them out.
 
 use acquaint_identity::{RowKey, SourceId};
-use acquaint_profile::reading::Shelf;
+use acquaint_profile::reading::{Shelf, ThingEntry, Tie};
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
 use super::{
@@ -83,6 +84,17 @@ pub enum Key {
         anchor: IdentifierId,
         public: bool,
         shelf: Shelf,
+        time: Timestamp,
+        row: InteractionId,
+    },
+    /// An index entry from a thing to an interaction that names it. It is in the group of the
+    /// interaction, so that both are written together.
+    OfThing {
+        group: GroupId,
+        workspace: WorkspaceId,
+        thing: IdentifierId,
+        tie: Tie,
+        anchor: IdentifierId,
         time: Timestamp,
         row: InteractionId,
     },
@@ -175,6 +187,7 @@ pub(crate) mod kind {
     pub(crate) const INTERACTION: u8 = b'i';
     pub(crate) const SEEN: u8 = b'm';
     pub(crate) const NOTABLE: u8 = b'q';
+    pub(crate) const OF_THING: u8 = b'k';
     pub(crate) const ALIASES: u8 = b't';
     pub(crate) const ROLLUP: u8 = b'r';
     pub(crate) const STRAND: u8 = b's';
@@ -226,6 +239,13 @@ impl Key {
         Self::Identity { group, workspace, epoch: if row.is_input() { INPUTS } else { epoch }, row }
     }
 
+    /// The key of an entry of the notable interaction with this key, in the index of a group.
+    pub fn of_thing(&self, group: GroupId, entry: &ThingEntry) -> Option<Self> {
+        let Self::Notable { workspace, anchor, time, row, .. } = *self else { return None };
+        let (thing, tie) = (entry.thing(), entry.tie);
+        Some(Self::OfThing { group, workspace, thing, tie, anchor, time, row })
+    }
+
     /// Encodes the key.
     pub fn encode(&self) -> Vec<u8> {
         let writer = match self {
@@ -242,6 +262,11 @@ impl Key {
             Self::Notable { slot, workspace, anchor, public, shelf, time, row } => {
                 let of_anchor = KeyWriter::anchor(*slot, kind::NOTABLE, *workspace, anchor);
                 of_anchor.bytes(&[u8::from(*public), *shelf as u8]).time(*time).bytes(&row.0)
+            }
+            Self::OfThing { group, workspace, thing, tie, anchor, time, row } => {
+                let of_thing = KeyWriter::group(*group, kind::OF_THING).u32(workspace.0);
+                let of_tie = of_thing.bytes(&thing.0).bytes(&[*tie as u8]);
+                of_tie.bytes(&anchor.0).time(*time).bytes(&row.0)
             }
             Self::Aliases { group, workspace } => {
                 KeyWriter::group(*group, kind::ALIASES).u32(workspace.0)

@@ -1,7 +1,7 @@
 //! Reads a key from its bytes.
 
 use acquaint_identity::SourceId;
-use acquaint_profile::reading::Shelf;
+use acquaint_profile::reading::{Shelf, Tie};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 
 use super::key::{FIRST_STRAND, INPUTS, Key, LOCAL, kind};
@@ -114,6 +114,15 @@ impl Key {
             (GroupId::Registry, kind::ERASURE) => Ok(Self::Erasure {
                 workspace: WorkspaceId(reader.u32()?),
                 id: NameHash(reader.array()?),
+            }),
+            (GroupId::Anchors(_), kind::OF_THING) => Ok(Self::OfThing {
+                group,
+                workspace: WorkspaceId(reader.u32()?),
+                thing: IdentifierId(reader.array()?),
+                tie: *Tie::ALL.get(usize::from(reader.u8()?)).ok_or("unknown tie")?,
+                anchor: IdentifierId(reader.array()?),
+                time: reader.time()?,
+                row: InteractionId(reader.array()?),
             }),
             (GroupId::Anchors(_), kind::FENCE) => Ok(Self::Fence { group }),
             (GroupId::Anchors(_), kind::REFOLDS) => Ok(Self::Refolds { group }),

@@ -48,6 +48,12 @@ impl KeyRange {
         Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor))
     }
 
+    /// Its rows for the messages of servers.
+    pub fn notable_of_servers(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+        let of_anchor = KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor);
+        Self::prefix(of_anchor.bytes(&[0]))
+    }
+
     /// One shelf of it, from one time (inclusive) to another (exclusive).
     pub fn shelf_between(
         workspace: WorkspaceId,
@@ -61,6 +67,22 @@ impl KeyRange {
                 .bytes(&[u8::from(public), shelf as u8])
         };
         Self::between(of_shelf, from, to)
+    }
+
+    /// The index of the notable interactions of a workspace in a slot.
+    pub fn workspace_notable(slot: Slot, workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::section(slot.number(), kind::NOTABLE).u32(workspace.0))
+    }
+
+    /// The index of the things of a workspace in a group.
+    pub fn things(group: GroupId, workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::group(group, kind::OF_THING).u32(workspace.0))
+    }
+
+    /// Its rows for one thing. Both bounds have the prefix, so that a read uses the bloom filters.
+    pub fn of_thing(group: GroupId, workspace: WorkspaceId, thing: &IdentifierId) -> Self {
+        let of_thing = || KeyWriter::group(group, kind::OF_THING).u32(workspace.0).bytes(&thing.0);
+        Self { from: of_thing().finish(), to: of_thing().bytes(&[u8::MAX]).finish() }
     }
 
     /// The dedup marks of a message id in an anchor, one for each strand.

@@ -40,6 +40,10 @@ impl fmt::Display for Key {
                 write!(f, "{slot} notable workspace={workspace} anchor={anchor} ")?;
                 write!(f, "public={public} shelf={shelf:?} time={time} row={row}")
             }
+            Self::OfThing { group, workspace, thing, tie, anchor, time, row } => {
+                write!(f, "{group} of thing workspace={workspace} thing={thing} tie={tie:?} ")?;
+                write!(f, "anchor={anchor} time={time} row={row}")
+            }
             Self::Aliases { group, workspace } => {
                 write!(f, "{group} aliases workspace={workspace}")
             }

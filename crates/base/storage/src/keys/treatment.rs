@@ -32,6 +32,7 @@ impl Key {
         match self {
             Self::Interaction { .. }
             | Self::Notable { .. }
+            | Self::OfThing { .. }
             | Self::StrandInteraction { .. }
             | Self::Outbox { .. }
             | Self::Standings { .. } => Treatment::Deleted,

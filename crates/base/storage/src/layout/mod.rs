@@ -30,6 +30,6 @@ mod writer;
 #[cfg(test)]
 pub(crate) use pack::Pack;
 pub use pack::expanded_record;
-pub(crate) use place::{ShortKey, owner_of, owner_of_range};
+pub(crate) use place::{ShortKey, owner_of, owner_of_range, thing_of};
 pub(crate) use reader::{Reader, Records};
 pub(crate) use writer::{Changed, write_rows};

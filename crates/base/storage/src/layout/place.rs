@@ -33,7 +33,7 @@ const HEAD: Shape = Shape {
     id_bytes: 20,
     tables: &[
         (kind::SEEN, MARKS_MAX * SEEN_BYTES),
-        (kind::NOTABLE, 512),
+        (kind::NOTABLE, 320),
         (kind::ROLLUP, 2_048),
         (kind::STRAND, 2_048),
         (kind::STRAND_INTERACTION, MARKS_MAX * OF_STRAND_BYTES),
@@ -153,6 +153,7 @@ pub(super) fn family_of(key: &[u8]) -> &'static str {
             kind::INTERACTION | kind::SEEN | kind::NOTABLE | kind::STRAND_INTERACTION,
         )
         | (Some(IDENTITY), graph::SOURCE_STRAND)
+        | (Some(ANCHORS), kind::OF_THING)
         | (Some(LOCAL), _) => HISTORY,
         _ => ROWS,
     }
@@ -178,7 +179,14 @@ pub(crate) fn owner_of(key: &[u8]) -> Option<ShortKey> {
     }
 }
 
-/// The same for a range, if all its rows have one owner.
+/// The start of a key in the index of things, which all rows of its thing in this group share.
+pub(crate) fn thing_of(key: &[u8]) -> Option<&[u8]> {
+    let is_of_thing = key.first()? >> 4 == ANCHORS && key.get(2) == Some(&kind::OF_THING);
+    // The workspace and the thing are as long as the id of a head.
+    key.get(..HEAD.prefix_bytes()).filter(|_| is_of_thing)
+}
+
+/// The owner of the rows of a range, if all have the same one.
 pub(crate) fn owner_of_range(range: &KeyRange) -> Option<ShortKey> {
     owner_of(&range.from).filter(|owner| range.is_within(owner.len() + 1))
 }

@@ -54,8 +54,8 @@ pub use registry::{
 pub use revoked_scope::RevokedScope;
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
 pub use story::{
-    NotableRow, ReadingRow, StoryRules, consent_purposes_setting, opt_outs_setting, things_setting,
-    trait_rules_setting,
+    NotableRow, OfThingRow, ReadingRow, StoryRules, consent_purposes_setting, opt_outs_setting,
+    things_setting, trait_rules_setting,
 };
 pub use webhook::{
     AttemptsRow, DeadLetterRow, DeliveryRow, PendingMessage, WebhookAttempt, WebhookFailure,

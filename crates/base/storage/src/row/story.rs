@@ -3,16 +3,23 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_profile::reading::{Aliases, OptOuts};
+use acquaint_profile::reading::{Aliases, Fingerprint, OptOuts, ThingEntry};
 use acquaint_profile::rollup::TraitRules;
 use serde::{Deserialize, Serialize};
 
 use super::stored;
 use crate::codec::Stored;
 
-/// An entry of the index of notable interactions. The key contains all data.
+/// An entry of the index of notable interactions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NotableRow {
+    /// The entries of the interaction in the index of things.
+    pub things: Vec<ThingEntry>,
+}
+
+/// An entry of the index of things, with the fingerprint of its message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NotableRow;
+pub struct OfThingRow(pub Fingerprint);
 
 /// The settings of a workspace for its stories.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -49,7 +56,8 @@ pub fn trait_rules_setting(workspace: WorkspaceId) -> String {
     format!("trait-rules-{workspace}")
 }
 
-/// The name of the setting that says that a workspace has messages under the ids of things.
+/// The name of the setting that says that a workspace has messages under the ids of things, or
+/// orders that can move.
 #[must_use]
 pub fn things_setting(workspace: WorkspaceId) -> String {
     format!("things-{workspace}")
@@ -72,4 +80,4 @@ impl Stored for ReadingRow {
     const VERSION: u8 = 5;
 }
 
-stored!(NotableRow);
+stored!(NotableRow, OfThingRow);

@@ -16,8 +16,8 @@
 //!   costs an extra read.
 //! - Only rows that are read often are tracked: cached rows, the identity graph and the rows of
 //!   anchors. A read of any other row leaves no footprint.
-//! - All rows of an anchor or a vertex share one cell, so a range of them has a footprint, which a
-//!   new row in it ends. Other ranges have none.
+//! - All rows of an anchor, a vertex or a thing share one cell, so a range of them has a footprint,
+//!   which a new row in it ends. Other ranges have none.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::KeyRange;
 use crate::keys::{is_table_of_every_command, kind};
-use crate::layout::{owner_of, owner_of_range};
+use crate::layout::{owner_of, owner_of_range, thing_of};
 
 /// The offset of the kind in a key, after the section.
 const KIND_AT: usize = 2;
@@ -197,7 +197,9 @@ impl Reads {
 
     /// Records the read of a range.
     pub(crate) fn range(&self, range: &KeyRange) {
-        self.add(owner_of_range(range).map(|owner| cell_by_hash(&owner)));
+        let thing = || thing_of(&range.from).filter(|thing| range.is_within(thing.len()));
+        let of_owner = owner_of_range(range).map(|owner| cell_by_hash(&owner));
+        self.add(of_owner.or_else(|| thing().map(cell_by_hash)));
     }
 
     /// Forgets all reads, except for the rows of `footprint`.
@@ -220,6 +222,9 @@ impl Reads {
 fn cell(key: &[u8]) -> Option<u32> {
     if let Some(owner) = owner_of(key) {
         return Some(cell_by_hash(&owner));
+    }
+    if let Some(thing) = thing_of(key) {
+        return Some(cell_by_hash(thing));
     }
     let is_tracked = key.get(KIND_AT) == Some(&kind::IDENTITY) || is_of_every_command(key);
     is_tracked.then(|| cell_by_hash(key))

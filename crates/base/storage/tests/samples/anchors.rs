@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_identity::FactId;
-use acquaint_profile::reading::Reading;
+use acquaint_profile::reading::{Fingerprint, Reading, ThingEntry, Tie};
 use acquaint_profile::rollup::Consent;
 use acquaint_profile::{
     Annotation, IdentifierId, Inference, Kind, Rollup, Thousandths, Timestamp, Trust, Value,
@@ -30,7 +30,10 @@ pub(crate) fn add_to(frozen: &mut Frozen) {
     let sources = BTreeMap::from([("web-key".to_owned(), super::evidence())]);
     frozen.add([("known", StrandRow { sources, last_outbox: Some(POSITION) })]);
     frozen.add([("index", StrandInteractionRow)]);
-    frozen.add([("index", NotableRow)]);
+    let fingerprint = Fingerprint { event: [0xE1; 4], message: Some([0xE2; 4]) };
+    let entry = ThingEntry { name: "order/shop/1001".to_owned(), tie: Tie::Places, fingerprint };
+    frozen.add([("index", NotableRow { things: vec![entry] })]);
+    frozen.add([("index", OfThingRow(fingerprint))]);
     let causes = Causes::LIVE.with(Causes::IMPORT);
     frozen
         .add([("outbox", OutboxRow { workspace: WORKSPACE, evidence: super::evidence(), causes })]);

@@ -1,7 +1,7 @@
 //! One key of every kind. Their bytes are frozen.
 
 use acquaint_identity as identity;
-use acquaint_profile::reading::Shelf;
+use acquaint_profile::reading::{Shelf, Tie};
 use acquaint_profile::{Day, IdentifierId, Timestamp};
 use acquaint_storage::{AuditClass, GroupId, Key, KeyDigest, MessageHash, NameHash, Slot};
 
@@ -134,6 +134,18 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
                 anchor,
                 public: true,
                 shelf: Shelf::Contacts,
+                time: TIME,
+                row: ROW,
+            },
+        ),
+        (
+            "of-thing",
+            Key::OfThing {
+                group,
+                workspace,
+                thing: IdentifierId([0xE4; 16]),
+                tie: Tie::Joins,
+                anchor,
                 time: TIME,
                 row: ROW,
             },

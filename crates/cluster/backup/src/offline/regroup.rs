@@ -1,20 +1,26 @@
 //! Divides the slots among another number of anchors groups.
 //!
 //! The rows of a slot keep their keys. Only the rows that a group has beside its slots are written
-//! anew: its slot map, its revoked sources, and the sizes and aliases of its workspaces. They
-//! follow from the old groups with its slots alone, because a share has no others.
+//! anew: its slot map, its revoked sources, and the sizes, aliases and things of its workspaces.
+//! They follow from the old groups with its slots alone, because a share has no others.
 
+use std::mem;
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::SLOT_MAP;
 use acquaint_storage::command::{AnchorsCommand, ChangeHold, HoldChange};
-use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, SettingRow, StoredBytesRow, Sweep};
-use acquaint_storage::{GroupId, Key, KeyRange, Read, Slot, SlotMap};
+use acquaint_storage::row::{
+    NotableRow, OfThingRow, ReadingRow, RefoldsRow, Selection, SettingRow, StoredBytesRow, Sweep,
+};
+use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, Slot, SlotMap};
 
 use super::new_cluster::NewCluster;
 use super::{Offline, overlapping};
 use crate::Error;
+
+/// The rows of one read, and those at which a write is full.
+const PAGE_ROWS: usize = 4_096;
 
 impl Offline {
     /// Runs all refolds to their end, since their progress belongs to one division of the slots.
@@ -64,6 +70,33 @@ impl Offline {
                 })?;
                 if row.bytes > 0 {
                     batch.put(&key, &row);
+                }
+            }
+        }
+        batch.commit()?;
+        self.index_things(map)
+    }
+
+    /// Writes the index of things into the new groups, from the lists in the notable rows.
+    fn index_things(&self, map: SlotMap) -> Result<(), Error> {
+        let view = self.store.view();
+        let mut batch = self.store.batch(GroupId::Registry);
+        for workspace in self.workspaces()?.into_keys() {
+            for slot in (0..Slot::COUNT).filter_map(Slot::new) {
+                let mut next = Some(KeyRange::workspace_notable(slot, workspace));
+                while let Some(range) = next.take() {
+                    let page = view.scan::<NotableRow>(&range, Order::Ascending, PAGE_ROWS)?;
+                    next = page.get(PAGE_ROWS - 1).map(|(key, _)| range.after(key));
+                    for (key, row) in &page {
+                        for entry in &row.things {
+                            if let Some(of_thing) = key.of_thing(map.group_of(slot), entry) {
+                                batch.put(&of_thing, &OfThingRow(entry.fingerprint));
+                            }
+                        }
+                    }
+                    if batch.len() >= PAGE_ROWS {
+                        mem::replace(&mut batch, self.store.batch(GroupId::Registry)).commit()?;
+                    }
                 }
             }
         }

@@ -4,7 +4,7 @@
 //! message ─► seen? ─ yes ─► duplicate: the outcome names the strand's last outbox row
 //!              │ no
 //!              ├─► seen mark, interaction row, index row of the strand, part of the feed row
-//!              ├─► notable? ─► row on its shelf of the index
+//!              ├─► notable? ─► row on its shelf of the index, and one for each of its things
 //!              ├─► rollup of the anchor; for a weak anchor, that of its day too
 //!              └─► strand: evidence changed? ─► outbox row
 //! ```
@@ -28,18 +28,17 @@ use acquaint_profile::{
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
-    AddedInteractions, Causes, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
-    OutboxRow, ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow,
-    StrandRow,
+    AddedInteractions, Causes, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
+    ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
 };
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
 };
 
 use super::outbox::Output;
-use super::refold;
 use super::seen::{MessageAt, Seen};
-use crate::rollups::{indexed, notable_key};
+use super::{notable, refold};
+use crate::rollups::indexed;
 
 /// The number of messages from which on rows are fetched together.
 const FETCHED_MESSAGES_MIN: usize = 4;
@@ -262,17 +261,17 @@ impl Ingest {
         causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<bool, Error> {
-        let (own, shelf) = indexed(interaction, &self.rules);
-        if let Some(shelf) = shelf {
+        let (own, shelved) = indexed(interaction, &self.rules);
+        if let Some(shelved) = &shelved {
             let at = (self.workspace, location.anchor, location.row);
-            batch.put(&notable_key(at, interaction, shelf), &NotableRow);
+            notable::put(at, interaction, shelved, batch);
         }
         let place = (location.anchor, location.strand, interaction.time.day());
         let has_texts = interaction.has_texts();
         let content = self.added.entry(place).or_default();
         content.causes.add(causes);
         content.sections = content.sections.with(sections(&own));
-        content.has_words |= shelf.is_some()
+        content.has_words |= shelved.is_some()
             || has_texts && interaction.notes().chain(interaction.own_texts()).next().is_some();
         let own = RollupRow::new(own, has_texts);
         let mut kept_apart = false;

@@ -18,6 +18,7 @@ mod ingest;
 pub(crate) mod layout;
 pub(crate) mod lifecycle;
 pub mod members;
+mod notable;
 mod outbox;
 pub(crate) mod peer_proof;
 mod reemit;

@@ -38,6 +38,8 @@ pub struct Arrival {
     pub annotation_delay_ms: Option<i64>,
     /// Whether an import has derived its id.
     pub is_line: bool,
+    /// Whether it names nobody, and is the customer's through the id of its thing.
+    pub is_by_id: bool,
     /// The size of its stored row.
     pub bytes: usize,
 }
@@ -56,6 +58,7 @@ impl Entry {
             delay_ms: delay_ms(interaction.received),
             annotation_delay_ms: annotation.map(|one| delay_ms(one.received)),
             is_line: interaction.message_id.is(MessageId::LINE),
+            is_by_id: interaction.is_by_id(),
             bytes,
         };
         let event = is_event(reading).then(|| Event::of(reading, reading, definitions));

@@ -3,10 +3,11 @@
 //! ```text
 //! interaction ─► standard names ─► role ─┬─► shelf of the index
 //!                  (aliases)             ├─► entry of the ledger of orders
+//!                                        ├─► entries of the index of things
 //!                                        └─► a visit of the customer, or not
 //! ```
 //!
-//! Replicas store these three results, so they are frozen (`story/tests/roles.rs`). A change needs
+//! Replicas store these results, so they are frozen (`story/tests/roles.rs`). A change needs
 //! a new store format, whose conversion reads the stored interactions again.
 
 mod aliases;
@@ -20,6 +21,7 @@ mod role;
 mod side;
 mod subscription;
 mod text;
+mod thing;
 mod visit;
 
 use std::borrow::Cow;
@@ -38,6 +40,7 @@ pub use role::{
 pub use side::{SIDES, Side};
 pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
 pub use text::readable;
+pub use thing::{Fingerprint, ThingEntry, Tie, is_name_of_thing};
 
 use crate::{Inference, Interaction, Trust, Value};
 

@@ -5,6 +5,7 @@
 //! member, all                everything under the anchor
 //! member, on some days       the anchor's interactions of these days
 //! strand of another anchor   the strand's interactions, of some days or all
+//! thing of the customer      the steps under its anchor that are the customer's
 //! ```
 //!
 //! - The parts of a profile are disjoint, so that they can be added up.
@@ -17,6 +18,8 @@ use acquaint_identity::{ProfileView, Rank, Scope};
 use acquaint_profile::{Day, IdentifierId, Namespaces, StrandId, Strength, WorkspaceId};
 use acquaint_storage::{Key, RollupId, Slot};
 
+use super::kept::TimelinePosition;
+
 /// Some of the interactions under an anchor.
 #[derive(Clone)]
 pub struct Part {
@@ -28,12 +31,35 @@ pub struct Part {
     pub strand: Option<StrandId>,
     /// The only days, sorted and disjoint. None for all days.
     pub days: Option<Vec<RangeInclusive<Day>>>,
+    /// The interactions that it lacks: the steps of a thing for other customers, and the messages
+    /// of an order that has moved away.
+    pub without: BTreeSet<TimelinePosition>,
+    /// Whether its anchor is that of a thing, whose messages name nobody.
+    pub is_thing: bool,
 }
 
 impl Part {
+    /// Everything under the anchor of a customer.
+    pub fn whole(anchor: IdentifierId, strength: Strength) -> Self {
+        let without = BTreeSet::new();
+        Self { anchor, strength, strand: None, days: None, without, is_thing: false }
+    }
+
+    /// Whether it has the interaction at a position of its anchor, or of its strand if it has one.
+    pub fn has(&self, position: TimelinePosition) -> bool {
+        let day = position.0.day();
+        self.days.as_ref().is_none_or(|days| days.iter().any(|days| days.contains(&day)))
+            && !self.without.contains(&position)
+    }
+
+    /// Whether its ranges have exactly its interactions. That of a strand has only keys.
+    pub fn is_contiguous(&self) -> bool {
+        self.strand.is_none() && self.without.is_empty()
+    }
+
     /// Whether it is everything under its anchor, which is one rollup.
     pub(crate) fn is_whole(&self) -> bool {
-        self.strand.is_none() && self.days.is_none()
+        self.is_contiguous() && self.days.is_none()
     }
 
     /// The key of a row that exists if the anchor or the strand has any interaction.
@@ -57,18 +83,14 @@ impl Part {
             return None;
         }
         let spec = namespaces.iter().nth(rank.0.into());
-        Some(Self {
-            anchor: IdentifierId(anchor.0),
-            // For an unknown namespace, the days are read. They exist for both strengths or for
-            // none.
-            strength: spec.map_or(Strength::Weak, |spec| spec.strength),
-            strand,
-            days,
-        })
+        // For an unknown namespace, the days are read. They exist for both strengths or for none.
+        let strength = spec.map_or(Strength::Weak, |spec| spec.strength);
+        Some(Self { strand, days, ..Self::whole(IdentifierId(anchor.0), strength) })
     }
 }
 
-/// The parts of a profile: its anchors, strongest first, then its strands under shared anchors.
+/// The parts of a profile without its things: its anchors, strongest first, then its strands under
+/// shared anchors.
 pub fn extent(namespaces: &Namespaces, profile: &ProfileView) -> Vec<Part> {
     let mut parts = Vec::new();
     let mut whole = BTreeSet::new();

@@ -5,6 +5,7 @@
 //! weak anchor, on some days     its rollups of those days              one range
 //! strong anchor, on some days   its interactions of those days         one range
 //! any anchor, one strand        the interactions of the strand         one range, one get for each
+//! any anchor, without some      its other interactions                 one range
 //! ```
 //!
 //! - All ways give the same sum for the same interactions, because a rollup is such a sum, and each
@@ -19,6 +20,8 @@ pub(crate) mod kept;
 pub(crate) mod shelves;
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::Arc;
 
@@ -34,7 +37,7 @@ use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 
 use self::anchor_consents::AnchorConsents;
 use self::extent::Part;
-use self::kept::{KeptRows, Row};
+use self::kept::{KeptRows, Row, TimelinePosition, position_of};
 use self::shelves::{Depth, Shelves};
 
 /// The size of a large rollup, with as many traits as an anchor can have.
@@ -54,6 +57,8 @@ pub fn lags() -> Error {
 pub struct Folded {
     /// The profile.
     pub profile: Profile,
+    /// The parts that it was folded from.
+    pub parts: Vec<Part>,
     /// Whether the limit of the rows or of their size was reached.
     pub truncated: bool,
     /// Whether an interaction of the profile may have a note or a text.
@@ -72,6 +77,16 @@ impl Folded {
         self.profile.rollup.kinds.entries.contains_key(&Kind::Group)
     }
 
+    /// A hash of its parts.
+    pub fn hash_of_parts(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        for part in &self.parts {
+            (part.anchor, part.strand, &part.days).hash(&mut hasher);
+            part.without.iter().for_each(|(_, row)| row.0.hash(&mut hasher));
+        }
+        hasher.finish()
+    }
+
     /// One of its interactions. The store is read only if no earlier reader has kept the row.
     pub fn row(&self, view: &View<'_>, key: &Key) -> Result<Arc<Row>, Error> {
         self.rows.borrow_mut().get(view, key)
@@ -85,13 +100,15 @@ impl Folded {
 
 impl From<Fold<'_>> for Folded {
     fn from(sum: Fold<'_>) -> Self {
-        let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
+        let truncated = sum.is_full() || sum.lacks_things;
+        let has_texts = sum.has_texts || truncated;
         let profile =
             Profile { rollup: sum.rollup, purposes: Arc::clone(&sum.workspace.consent_purposes) };
         Self {
             truncated,
             has_texts,
             profile,
+            parts: sum.parts,
             rows: RefCell::default(),
             shelves: RefCell::default(),
             ties: Memo::default(),
@@ -111,6 +128,12 @@ pub struct Fold<'a> {
     pub consents: AnchorConsents,
     /// The parts of stored rollups that it needs.
     pub(crate) reader: PartReader,
+    /// The parts of its profile.
+    pub(crate) parts: Vec<Part>,
+    /// Whether a limit has left out some of the profile's things.
+    pub(crate) lacks_things: bool,
+    /// The interactions that the added parts lack.
+    without: BTreeSet<TimelinePosition>,
     pub(crate) rows_left: usize,
     bytes_left: usize,
     bytes_max: usize,
@@ -131,6 +154,9 @@ impl<'a> Fold<'a> {
             has_texts: false,
             consents: AnchorConsents::default(),
             reader: PartReader::new(Parts::ALL),
+            parts: Vec::new(),
+            lacks_things: false,
+            without: BTreeSet::new(),
             rows_left: rows_max,
             bytes_left: bytes_max,
             bytes_max,
@@ -152,10 +178,12 @@ impl<'a> Fold<'a> {
 
     /// Adds a part of a profile.
     pub(crate) fn add_part(&mut self, part: &Part) -> Result<(), Error> {
+        self.without.extend(&part.without);
         let Some(ranges) = &part.days else {
             return match part.strand {
                 Some(strand) => self.add_strand(part.anchor, strand, None),
-                None => self.add_whole(&[part.anchor]).map(drop),
+                None if part.without.is_empty() => self.add_whole(&[part.anchor]).map(drop),
+                None => self.add_interactions(part.anchor, None),
             };
         };
         for days in ranges {
@@ -165,8 +193,10 @@ impl<'a> Fold<'a> {
             let days = days.clone();
             match (part.strand, part.strength) {
                 (Some(strand), _) => self.add_strand(part.anchor, strand, Some(days))?,
-                (None, Strength::Strong) => self.add_interactions(part.anchor, &days)?,
-                (None, Strength::Weak) => self.add_days(part.anchor, days)?,
+                (None, Strength::Weak) if part.without.is_empty() => {
+                    self.add_days(part.anchor, days)?;
+                }
+                (None, _) => self.add_interactions(part.anchor, Some(days))?,
             }
         }
         Ok(())
@@ -215,18 +245,25 @@ impl<'a> Fold<'a> {
         })
     }
 
-    /// Adds the interactions under a strong anchor on these days, which has no rollups by day.
+    /// Adds the interactions under an anchor, on these days or on all, where no rollup has them.
     fn add_interactions(
         &mut self,
         anchor: IdentifierId,
-        days: &RangeInclusive<Day>,
+        days: Option<RangeInclusive<Day>>,
     ) -> Result<(), Error> {
-        let (from, to) = (days.start().start(), after(*days.end()));
-        let range =
-            KeyRange::interactions_between(self.workspace.id, &anchor, Some(from), Some(to));
-        self.add_range(anchor, range, |sum, _, row| {
+        let (from, to) = days.map(|days| (days.start().start(), after(*days.end()))).unzip();
+        let range = KeyRange::interactions_between(self.workspace.id, &anchor, from, to);
+        self.add_range(anchor, range, |sum, key, row| {
+            if !sum.without.is_empty() && sum.lacks(&Key::decode(key)?) {
+                return Ok((RollupRow::new(Rollup::empty(), false), row.len()));
+            }
             Ok((sum_of_one(codec::decode(row)?, sum.workspace)?, row.len()))
         })
+    }
+
+    /// Whether the interaction with this key belongs to no added part.
+    fn lacks(&self, key: &Key) -> bool {
+        position_of(key).is_ok_and(|position| self.without.contains(&position))
     }
 
     /// Adds the rows of a range, one after the other, until a limit is reached. `rollup` turns a
@@ -277,7 +314,8 @@ impl<'a> Fold<'a> {
                 break;
             }
             let keys = places.iter().map(|place| interaction(place));
-            let keys = keys.collect::<Result<Vec<_>, _>>()?;
+            let mut keys = keys.collect::<Result<Vec<_>, _>>()?;
+            keys.retain(|key| !self.lacks(key));
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {

@@ -19,7 +19,6 @@ const SHORT_ROWS_MAX: usize = 128;
 /// The rows of the index for the parts of a fold.
 pub fn shelves(
     context: &ReadContext<'_>,
-    parts: &[Part],
     folded: &Folded,
     depth: Depth,
 ) -> Result<Arc<Shelves>, Error> {
@@ -29,7 +28,7 @@ pub fn shelves(
     }
     let rollup = &folded.profile.rollup;
     let expected = (!folded.truncated).then_some(rollup.story.notable);
-    let shelves = Arc::new(read(context, parts, depth, expected)?);
+    let shelves = Arc::new(read(context, &folded.parts, depth, expected)?);
     *kept = Some((depth, Arc::clone(&shelves)));
     Ok(shelves)
 }
@@ -60,8 +59,7 @@ fn read(
             else {
                 return Err(Error::Inconsistent("the index has a row of another kind".into()));
             };
-            let days = part.days.as_ref();
-            if days.is_some_and(|days| days.iter().all(|days| !days.contains(&time.day()))) {
+            if !part.has((time, row)) {
                 continue;
             }
             found += 1;

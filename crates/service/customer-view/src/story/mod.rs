@@ -8,12 +8,10 @@
 //!   come first, so a public key displaces nothing of theirs.
 //! - A strand under a shared anchor, and a profile that waits for its index, are read from their
 //!   latest interactions instead.
-//! - Messages that name nobody join through the ids of the visible orders, tickets and the like.
 //! - A lookup that also evaluates the customer continues the story of this evaluation, if that has
 //!   the same reports.
 
 pub(crate) mod index;
-pub(crate) mod things;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -25,11 +23,11 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Data, OrderStep, Reading, Role, Shelf};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp, Zone};
 use acquaint_storage::Key;
-use acquaint_story::{REFUND_FAILED, Report, Story};
+use acquaint_story::{Report, Story};
 
 use crate::context::ReadContext;
 use crate::fold::Folded;
-use crate::fold::extent::{Part, extent};
+use crate::fold::extent::Part;
 use crate::fold::shelves::{Depth, ROWS_MAX};
 use crate::timeline::latest_keys;
 use crate::{TimelineOptions, is_complete};
@@ -101,7 +99,7 @@ impl ReadContext<'_> {
         };
         let mut reader = Reader::new(self, view, folded, disclosed, Report::of);
         (reader.notable_names, reader.bytes_left) = (Some(names), reader.bytes_left - bytes);
-        reader.add_latest(&extent(&self.workspace.namespaces, view), &folded.profile.rollup)?;
+        reader.add_latest(&folded.parts, &folded.profile.rollup)?;
         story.add_routine(reader.reports);
         let told = Told { story, truncated: reader.truncated };
         self.tell(told, view, folded, disclosed, Depth::Recent)
@@ -147,34 +145,28 @@ impl ReadContext<'_> {
         depth: Depth,
     ) -> Result<(Vec<Report>, bool), Error> {
         let (mut reports, mut truncated) =
-            self.own_reports(view, folded, disclosed, depth, Report::of)?;
+            self.shelved_reports(view, folded, disclosed, depth, Report::of)?;
         let is_refund = |one: &Report| one.role == Role::Order(OrderStep::Refunded);
         if depth == Depth::Shelf(Shelf::Orders) && reports.iter().any(is_refund) {
             // The failure of a refund is on another shelf.
-            let (remarks, lacks_older) = self.own_reports(
+            let (remarks, lacks_older) = self.shelved_reports(
                 view,
                 folded,
                 disclosed,
                 Depth::Shelf(Shelf::Remarks),
                 Report::of,
             )?;
-            let is_new = |one: &Report| one.name == REFUND_FAILED && !reports.contains(one);
+            let is_new = |one: &Report| one.name == "refund_failed" && !reports.contains(one);
             let failures = Vec::from_iter(remarks.into_iter().filter(is_new));
             reports.extend(failures);
             truncated |= lacks_older;
         }
-        let joined = self.join(reports.iter())?;
-        let mut reader = Reader::new(self, view, folded, disclosed, Report::of);
-        for row in &joined.rows {
-            reader.add_if_told(&Reading::of(&row.interaction, &self.workspace.story.aliases));
-        }
-        reports.append(&mut reader.reports);
-        Ok((reports, truncated || joined.truncated))
+        Ok((reports, truncated))
     }
 
-    /// The same without the messages that name nobody, which no feed reports for a customer.
+    /// The reports on the shelves of this depth alone, and whether older ones are missing.
     /// `report` gets each interaction as it was sent and as it is shown.
-    pub fn own_reports(
+    pub fn shelved_reports(
         &self,
         view: &ProfileView,
         folded: &Folded,
@@ -186,9 +178,9 @@ impl ReadContext<'_> {
             return Ok((Vec::new(), false));
         }
         let rollup = &folded.profile.rollup;
-        let parts = extent(&self.workspace.namespaces, view);
+        let parts = &folded.parts;
         let mut reader = Reader::new(self, view, folded, disclosed, report);
-        let shelves = index::shelves(self, &parts, folded, depth)?;
+        let shelves = index::shelves(self, folded, depth)?;
         reader.truncated |= shelves.truncated;
         for ((_, shelf), keys) in &shelves.keys {
             reader.truncated |= !reader.add(keys, depth.rows_max(*shelf), true)?;
@@ -200,7 +192,7 @@ impl ReadContext<'_> {
             reader.truncated |= !reader.add(&keys, ROWS_MAX, false)?;
         }
         if depth == Depth::Recent {
-            reader.add_latest(&parts, rollup)?;
+            reader.add_latest(parts, rollup)?;
         }
         Ok((reader.reports, reader.truncated))
     }
@@ -299,6 +291,8 @@ impl<'a> Reader<'a> {
         let missing = rollup.events.entries.iter();
         let missing = missing.filter(|(name, _)| !known.contains(name) && !is_statement(name));
         let times: BTreeSet<_> = missing.filter_map(|(_, tally)| tally.last.map(Reverse)).collect();
+        // The steps of things are notable, so the shelves have had them.
+        let parts = &parts[..parts.partition_point(|part| !part.is_thing)];
         let names_max = NAMES_MAX.min(NAME_RANGES_MAX / parts.len().max(1));
         self.truncated |= times.len() > names_max;
         for Reverse(time) in times.into_iter().take(names_max) {

@@ -1,6 +1,6 @@
 //! Merges the parts of a profile by the keys of their rows.
 
-use std::collections::{BinaryHeap, VecDeque};
+use std::collections::{BTreeSet, BinaryHeap, VecDeque};
 
 use acquaint_error::Error;
 use acquaint_profile::{Timestamp, WorkspaceId};
@@ -89,6 +89,8 @@ impl<'a> Merge<'a> {
 struct Cursor {
     /// The unread ranges, the next one last: one range, or one for each range of days.
     ranges: Vec<KeyRange>,
+    /// The interactions in them that the part lacks.
+    without: BTreeSet<TimelinePosition>,
     buffer: VecDeque<(TimelinePosition, Key)>,
     chunk: usize,
     order: Order,
@@ -135,7 +137,8 @@ impl Cursor {
         if is_earliest_first {
             ranges.reverse();
         }
-        Self { ranges, buffer: VecDeque::new(), chunk, order, is_earliest_first }
+        let without = part.without.clone();
+        Self { ranges, without, buffer: VecDeque::new(), chunk, order, is_earliest_first }
     }
 
     /// The next keys of a range. The rest of the range is kept for later.
@@ -175,7 +178,10 @@ impl Cursor {
                     }
                     key => key,
                 };
-                self.buffer.push_back((position_of(&key)?, key));
+                let position = position_of(&key)?;
+                if !self.without.contains(&position) {
+                    self.buffer.push_back((position, key));
+                }
             }
         }
         Ok(self.buffer.front().map(|(position, _)| *position))
@@ -191,7 +197,7 @@ fn position_key(workspace: WorkspaceId, part: &Part, (time, row): TimelinePositi
     }
 }
 
-/// The ranges of the interactions of a part in the period of `options`, below its page.
+/// The ranges of the interactions of a contiguous part in the period of `options`, below its page.
 pub fn ranges(context: &ReadContext<'_>, part: &Part, options: &TimelineOptions) -> Vec<KeyRange> {
     Cursor::new(context, part, options, 0, Order::Ascending).ranges
 }

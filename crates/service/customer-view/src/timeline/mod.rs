@@ -1,7 +1,7 @@
 //! The interactions of a customer, latest or earliest first.
 //!
 //! Interactions are stored under their anchors in order of time. A timeline merges the parts of a
-//! profile: anchors, whole or on some days, and strands under shared anchors.
+//! profile: anchors, whole or on some days, strands under shared anchors, and the steps of things.
 //!
 //! - Days of other customers are skipped, not read, so a shop's shared tablet does not slow the
 //!   timelines of its customers.
@@ -23,7 +23,6 @@ use std::sync::Arc;
 use acquaint_access::Disclosed;
 use acquaint_api::PageToken;
 use acquaint_error::Error;
-use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp};
 use acquaint_storage::{Key, Order};
 
@@ -32,7 +31,7 @@ pub use repeated::is_repeated;
 
 use crate::TimelineOptions;
 use crate::context::ReadContext;
-use crate::fold::extent::{Part, extent};
+use crate::fold::extent::Part;
 use crate::fold::kept::{KeptRows, Row, Stretch};
 use crate::fold::{Folded, astray, interactions_at_once};
 
@@ -61,7 +60,6 @@ pub fn question(options: &TimelineOptions) -> u32 {
 pub fn latest(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
-    view: &ProfileView,
     folded: &Folded,
     limit: usize,
     mut add: impl FnMut(&Interaction) -> Result<usize, Error>,
@@ -70,8 +68,7 @@ pub fn latest(
         return Ok(None);
     }
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
-    let parts = extent(&context.workspace.namespaces, view);
-    Page::new(context, disclosed, &parts, &options, &mut |row| add(&row.interaction))
+    Page::new(context, disclosed, &folded.parts, &options, &mut |row| add(&row.interaction))
         .fill_from_fold(folded)
 }
 
@@ -80,7 +77,6 @@ pub fn latest(
 pub fn latest_rows(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
-    view: &ProfileView,
     folded: &Folded,
     limit: usize,
     add: Add<'_>,
@@ -90,8 +86,7 @@ pub fn latest_rows(
     }
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
     // The fold has found every part of the profile.
-    let parts = extent(&context.workspace.namespaces, view);
-    let page = Page::new(context, disclosed, &parts, &options, add);
+    let page = Page::new(context, disclosed, &folded.parts, &options, add);
     Page { counts_taken_back: false, ..page }.fill_from_fold(folded)
 }
 
@@ -167,10 +162,8 @@ impl<'a> Page<'a> {
         let count = folded.profile.rollup.seen.count;
         let is_short = !folded.truncated && count <= SHORT_ROWS_MAX as u64;
         let mut kept = folded.rows.borrow_mut();
-        // The range of a strand has only keys.
-        let has_strands = parts.iter().any(|part| part.strand.is_some());
         if is_short
-            && !has_strands
+            && parts.iter().all(Part::is_contiguous)
             && count <= self.options.limit.saturating_mul(WHOLE_FACTOR) as u64
         {
             // The only anchor of a customer changes with each message.

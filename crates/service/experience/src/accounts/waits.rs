@@ -28,12 +28,11 @@ impl Segments {
         Err(Error::Unavailable { message: message.to_owned() })
     }
 
-    /// The progress of the accounts and of the holders of things, for a reader of changes. It
-    /// waits a moment for the present, if the workspace has either.
+    /// The progress of the accounts, for a reader of changes. It waits a moment for the present, if
+    /// the workspace has any.
     pub async fn progress_for_changes(&self, id: WorkspaceId) -> Result<DerivedProgress, Error> {
         let workspace = self.local.workspace(id)?;
-        let reads_others = workspace.has_things()
-            || !workspace.experience().definitions.account_traits().is_empty();
+        let reads_others = !workspace.experience().definitions.account_traits().is_empty();
         if !self.local.config().experience.enabled && !reads_others {
             return Ok(DerivedProgress { complete: None, is_current: true });
         }
@@ -44,9 +43,7 @@ impl Segments {
         };
         let is_current = !(reads_others || has_accounts) || self.catch_up_accounts(id).await?;
         let done = self.results.evaluated.borrow();
-        let is_complete = done.workspaces.get(&id).is_some_and(|progress| {
-            is_complete(progress) && progress.has_things == workspace.has_things()
-        });
+        let is_complete = done.workspaces.get(&id).is_some_and(|own| is_complete(own));
         Ok(DerivedProgress { complete: is_complete.then(|| done.cursor.clone()), is_current })
     }
 

@@ -7,7 +7,7 @@
 //!        └─► contribution: if there is a new message, or its timer is due
 //! ```
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use acquaint_customer_view::{Depth, Folded, ReadContext, is_complete};
 use acquaint_error::Error;
@@ -77,8 +77,6 @@ struct NewRow {
     bytes: Vec<u8>,
     affiliation: Option<Option<Affiliation>>,
     is_rebuilt: bool,
-    /// The anchors of its things. None if they stay as they are.
-    things: Option<BTreeSet<IdentifierId>>,
 }
 
 /// The receipts of a customer's interactions, in milliseconds since 1970.
@@ -93,7 +91,10 @@ struct Receipts {
 
 impl Receipts {
     fn add(&mut self, Entry { time, arrival, .. }: &Entry, history_ms: i64) {
-        self.last_ms = self.last_ms.max(time.0 + arrival.delay_ms);
+        // A message that names nobody does not show that an erased person has returned.
+        if !arrival.is_by_id {
+            self.last_ms = self.last_ms.max(time.0 + arrival.delay_ms);
+        }
         if arrival.delay_ms > history_ms || arrival.is_line {
             return;
         }
@@ -119,7 +120,7 @@ impl Evaluator<'_> {
     }
 
     /// Evaluates a profile id, or deletes its rows if it has no customer. That of a changed account
-    /// or thing `is_dependent`.
+    /// `is_dependent`.
     pub(crate) fn evaluate(
         &self,
         context: &ReadContext<'_>,
@@ -136,9 +137,6 @@ impl Evaluator<'_> {
         let mut writes = Vec::from_iter(waiting.iter().flat_map(|one| one.delete(self.rows, id)));
         let Some(customer) = customer else {
             writes.extend(self.records().delete(id)?);
-            if self.progress.has_things {
-                writes.extend(self.rows.hold(id, &BTreeSet::new())?);
-            }
             writes.extend(old.is_some().then(|| (self.rows.customer_key(id), None)));
             let old = old.map(|old| old.row);
             return Ok(Evaluated {
@@ -176,9 +174,6 @@ impl Evaluator<'_> {
                 self.whole_row(context, customer, &before, kept, record)?
             }
         };
-        if let Some(things) = &new.things {
-            writes.extend(self.rows.hold(id, things)?);
-        }
         if bytes.as_ref() != Some(&new.bytes) {
             writes.push((self.rows.customer_key(id), Some(new.bytes)));
         }
@@ -288,7 +283,7 @@ impl Evaluator<'_> {
         row.timer = row.timer.into_iter().chain(row.segments_timer).min();
         before.explain(&mut row, &experience.row, MembershipCause::Rebuild);
         let bytes = encoded.with_row(&row)?;
-        Ok(NewRow { bytes, row, affiliation: None, is_rebuilt: true, things: None })
+        Ok(NewRow { bytes, row, affiliation: None, is_rebuilt: true })
     }
 
     /// Evaluates the contribution and the segments, except for those that are `kept`.
@@ -306,10 +301,7 @@ impl Evaluator<'_> {
         let note = |entry: &Entry| receipts.add(entry, self.history_ms);
         let past =
             past_in(context, record, view, folded, &experience.definitions, Depth::Notable, note)?;
-        // A message that names nobody does not show that an erased person has returned.
         let known_ms = self.known_ms(view.canonical, receipts.last_ms);
-        past.joined.iter().for_each(|entry| receipts.add(entry, self.history_ms));
-        let others = receipts.live_annotations + past.joined.len() as u64;
         let customer = past.customer();
         let previous = before.ancestry.previous(view.canonical);
         let mut row = CustomerRow {
@@ -318,14 +310,14 @@ impl Evaluator<'_> {
             is_truncated: customer.is_truncated(),
             previous: previous.or_else(|| Some(before.own?.previous.clone())).unwrap_or_default(),
             consents: self.grants(view, folded),
-            interactions: folded.profile.rollup.seen.count + others,
+            interactions: folded.profile.rollup.seen.count + receipts.live_annotations,
             live: receipts.live,
             live_ms: receipts.last_live_ms,
             known_ms,
             ..CustomerRow::default()
         };
-        // The new message can be the first that displaces an old one, or that names a thing.
-        let kept = kept.filter(|_| !row.is_truncated && past.joined.is_empty());
+        // The new message can be the first that displaces an old one.
+        let kept = kept.filter(|_| !row.is_truncated);
         let mut moment = customer.at(self.at);
         if !self.decide(context, &moment, kept, &mut row) {
             moment = customer.at(self.at);
@@ -356,7 +348,6 @@ impl Evaluator<'_> {
             row,
             affiliation: Some(affiliation),
             is_rebuilt: own_cause == MembershipCause::Rebuild,
-            things: self.progress.has_things.then(|| past.things.clone()),
         })
     }
 

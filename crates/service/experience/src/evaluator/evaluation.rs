@@ -38,8 +38,6 @@ const MEMBERS_MAX: usize = 256;
 const MEMBERS_IN_TURN_MAX: usize = 32;
 /// The rows that the second part of a scan examines in one step, and the same of the backlog.
 const ROWS_MAX: usize = 8_192;
-/// The holders of a changed thing that a step evaluates. With more, it evaluates all customers.
-const HOLDERS_MAX: usize = 1_000;
 /// The longest time for which the end of a new build waits for the members of changed accounts.
 const UPDATES_MS_MAX: i64 = 600_000;
 
@@ -105,12 +103,13 @@ pub(crate) fn step(
     let mut progress = rows.progress()?;
     let was_built = progress.edition > 0 && !progress.is_stale;
     let is_first = progress.edition == 0;
-    let holders = holders(&rows, workspace, &mut progress, &changes)?;
+    // The registry of this node can have learnt of things only after their first messages.
+    let had_things = std::mem::replace(&mut progress.has_things, workspace.has_things());
     let is_stale = progress.begin_step(began, at)
         || is_first
         || part.is_lost
         || changes.all
-        || holders.is_none();
+        || had_things != progress.has_things;
     let has_deleted = follow_definitions(&mut progress, &workspace.experience().row, is_stale);
     let has_pages = progress.scan.is_some() || progress.is_due(at);
     let tasks = changes.subjects() + if has_pages { CUSTOMERS_MAX } else { 0 };
@@ -151,7 +150,7 @@ pub(crate) fn step(
         writes: Vec::new(),
     };
     let changed = changes.profiles(&mut workers)?;
-    step.follow(&mut workers, changed, holders.unwrap_or_default(), part.index())?;
+    step.follow(&mut workers, changed, part.index())?;
     // A scan has a turn of its own, so that it also ends under load.
     let turn = Turn::begin(segments, CUSTOMERS_MAX);
     step.scan_profiles(&mut workers, &turn)?;
@@ -182,28 +181,6 @@ pub(crate) fn step(
         derived.change_all();
     }
     Ok(Stepped { progress, ids, has_deleted })
-}
-
-/// The holders of the changed things. None if only a scan can find them.
-fn holders(
-    rows: &Rows<'_>,
-    workspace: &Workspace,
-    progress: &mut WorkspaceProgress,
-    changes: &WorkspaceChanges,
-) -> Result<Option<BTreeSet<IdentifierId>>, Error> {
-    // The rows of holders begin with the first such message.
-    if std::mem::replace(&mut progress.has_things, workspace.has_things()) != progress.has_things {
-        return Ok(None);
-    }
-    let mut all = BTreeSet::new();
-    for anchor in changes.anchors().filter(|_| progress.has_things) {
-        let own = rows.holders(IdentifierId(anchor.0), HOLDERS_MAX + 1)?;
-        if own.len() > HOLDERS_MAX {
-            return Ok(None);
-        }
-        all.extend(own);
-    }
-    Ok(Some(all))
 }
 
 /// Begins a scan if the rows or the definitions need one. Returns whether segments were only
@@ -253,7 +230,6 @@ impl Step<'_> {
         &mut self,
         workers: &mut Workers<'_>,
         changed: BTreeMap<IdentifierId, Changed>,
-        holders: BTreeSet<IdentifierId>,
         index: Option<&dyn IndexPart>,
     ) -> Result<(), Error> {
         let mut tasks: BTreeMap<IdentifierId, Task> = BTreeMap::new();
@@ -270,7 +246,7 @@ impl Step<'_> {
         }
         let turn = Turn::begin(self.segments, tasks.len());
         let limit = if matches!(turn, Turn::Until(_)) { MEMBERS_IN_TURN_MAX } else { MEMBERS_MAX };
-        for id in self.accounts.take_members(limit)?.into_iter().chain(holders) {
+        for id in self.accounts.take_members(limit)? {
             tasks.entry(id).or_default().is_dependent = true;
         }
         let mut tasks = Vec::from_iter(tasks);

@@ -37,7 +37,7 @@ use acquaint_profile::{
 };
 use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::Causes;
-use acquaint_story::{Due, made_matter_id};
+use acquaint_story::Due;
 use serde_json::{Map, Value as Json};
 
 use self::candidates::{Role, candidates};
@@ -236,7 +236,7 @@ impl Normalizer<'_> {
             if interaction.tracked_event().is_some_and(may_have_note) {
                 let reading = Reading::of(&interaction, aliases);
                 let is_kept_apart = order_sources::is_kept_apart(order_rules, &reading);
-                (facts_not_taken(&reading), made_matter_id(&reading), is_kept_apart)
+                (facts_not_taken(&reading), reading.made_matter_id(), is_kept_apart)
             } else {
                 (rollup::facts_not_taken(&interaction), None, false)
             };

@@ -7,7 +7,7 @@ use acquaint_customer_view::{Depth, ReadContext};
 use acquaint_error::Error;
 use acquaint_profile::reading::{CONVERSATION_IDS, MatterKind, MatterStep, Reading, Role, Shelf};
 use acquaint_profile::{Interaction, Timestamp, Value};
-use acquaint_story::{Matter, Report, Story, made_matter_id};
+use acquaint_story::{Matter, Report, Story};
 
 use crate::Ingest;
 
@@ -27,7 +27,7 @@ impl Ingest {
             return Ok(None);
         };
         let member = reading.property(kind.ids()).map_or("id", |one| one.given).to_owned();
-        if let Some(made) = made_matter_id(&reading) {
+        if let Some(made) = reading.made_matter_id() {
             draft.properties.insert(member, Value::String(made.clone()));
             return Ok(Some(made));
         }

@@ -1,45 +1,42 @@
 //! The other customers of a thing, such as an order, whose messages an erasure must keep.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_customer_view::ReadContext;
+use acquaint_customer_view::{Held, ReadContext, Thing, ThingMessage};
 use acquaint_error::Error;
-use acquaint_experience_rows::customers::Rows;
 use acquaint_profile::{Day, IdentifierId};
+use acquaint_storage::row::ErasurePlan;
 
-/// The holders of a thing among which an erasure looks for other customers.
-const HOLDERS_READ: usize = 64;
-
-/// The days on which a thing has steps of customers who are neither one of these nor being
-/// erased. It knows only the customers that this node has evaluated.
+/// The days on which a thing has steps of customers who are neither in this plan nor being erased.
+/// It includes those of an id that reaches nobody, since the erasure cannot tell whose they are.
 pub(super) fn days_of_other_holders(
     context: &ReadContext<'_>,
-    thing: IdentifierId,
-    known: &BTreeSet<IdentifierId>,
+    held: &Held,
+    plan: &ErasurePlan,
 ) -> Result<BTreeSet<Day>, Error> {
+    let thing = Thing::read_whole(context, held.thing)?;
+    let mut others: BTreeMap<IdentifierId, Vec<&ThingMessage>> = BTreeMap::new();
+    for message in thing.holders.iter().filter(|one| !held.own.contains(&one.position)) {
+        others.entry(message.anchor).or_default().push(message);
+    }
     let mut days = BTreeSet::new();
-    let (Some(local), Some(store)) = (context.local, context.derived.and_then(|one| one.store()))
-    else {
-        return Ok(days);
-    };
-    let rows = Rows { view: store.view(), workspace: context.workspace.id };
-    // A damaged derived store must not stop an erasure.
-    let holders = rows.holders(acquaint_identity::IdentifierId(thing.0), HOLDERS_READ);
-    for holder in holders.unwrap_or_default() {
-        let id = IdentifierId(holder.0);
-        let is_being_erased = local.workspaces().erasures().read(context.workspace.id, |own| {
-            own.tombstones.get(&id).is_some_and(|tombstone| own.is_pending(tombstone))
-        });
-        if known.contains(&id) || is_being_erased == Some(true) {
+    for (anchor, messages) in others {
+        if plan.own.contains_key(&anchor) || is_being_erased(context, anchor) {
             continue;
         }
-        // The derived rows can be behind, so the stored messages decide.
-        let Some(view) = context.customer(holder)? else { continue };
-        // A claim can have put the person into the profile of another.
-        let mut parts = context.extent(&view)?;
-        parts.retain(|part| !known.contains(&part.anchor));
-        let steps = context.steps_of_things(&parts)?.remove(&thing);
-        days.extend(steps.into_iter().flatten().map(|(time, _)| time.day()));
+        let steps = thing.steps_after(&messages);
+        days.extend(steps.iter().map(|step| step.position.0.day()));
+        if steps.len() == thing.steps.len() {
+            break;
+        }
     }
     Ok(days)
+}
+
+fn is_being_erased(context: &ReadContext<'_>, anchor: IdentifierId) -> bool {
+    let Some(local) = context.local else { return false };
+    let is_pending = local.workspaces().erasures().read(context.workspace.id, |own| {
+        own.tombstones.get(&anchor).is_some_and(|tombstone| own.is_pending(tombstone))
+    });
+    is_pending == Some(true)
 }

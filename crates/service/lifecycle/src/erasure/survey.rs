@@ -101,9 +101,10 @@ fn add_things(context: &ReadContext<'_>, plan: &mut ErasurePlan) -> Result<(), E
         let anchor = (acquaint_identity::IdentifierId(part.anchor.0), Rank(part.rank));
         Part::new(namespaces, anchor, part.strand, &part.scope)
     });
-    let own = plan.profiles.iter().chain(plan.own.keys()).copied().collect();
-    for anchor in context.steps_of_things(&Vec::from_iter(parts))?.into_keys() {
-        let kept = days_of_other_holders(context, anchor, &own)?.into_iter();
+    let mut rows_left = usize::MAX;
+    for held in context.held_in(&Vec::from_iter(parts), &mut rows_left)? {
+        let Some(anchor) = held.steps else { continue };
+        let kept = days_of_other_holders(context, &held, plan)?.into_iter();
         let kept = Vec::from_iter(kept.map(|day| DayRange { first: Day(day.0), last: Day(day.0) }));
         let scope = if kept.is_empty() { Scope::All } else { Scope::Except(kept) };
         // The final plan replaces the part of the request.

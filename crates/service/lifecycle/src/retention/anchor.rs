@@ -19,6 +19,7 @@ use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, RollupId, Slot};
 
 use super::first_traits::FirstTraits;
 use super::orders::KeptOrders;
+use super::things::ExpiredThings;
 use crate::erasure::plan::is_device;
 use crate::reviser::Revisions;
 use crate::rows;
@@ -44,6 +45,7 @@ pub(super) struct AnchorSweep {
     /// The hashes of the kept statements and links.
     kept: BTreeSet<NameHash>,
     first_traits: FirstTraits,
+    things: ExpiredThings,
     /// The strands with several identifiers, and whether an interaction of each stays.
     links: BTreeMap<StrandId, bool>,
     /// The customer of the last link.
@@ -79,6 +81,7 @@ impl AnchorSweep {
             before: None,
             kept,
             first_traits: FirstTraits::default(),
+            things: ExpiredThings::default(),
             links,
             customer: None,
         })
@@ -112,6 +115,9 @@ impl AnchorSweep {
                 if edit == Edit::Expire {
                     expired.push(key, row);
                 }
+                let gone = (row, self.is_idle.then_some(self.anchor));
+                counts.removed +=
+                    self.things.remove_steps(context, &self.retention, gone, found)?;
                 self.is_changed = true;
                 found.push(key, row.strand, edit);
             }

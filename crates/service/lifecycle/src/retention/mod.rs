@@ -5,6 +5,7 @@ mod first_traits;
 mod orders;
 mod sweep;
 pub(crate) mod sweeper;
+mod things;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

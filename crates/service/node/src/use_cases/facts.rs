@@ -90,7 +90,7 @@ impl Authorized<FactsRead> {
         self.recent(async move {
             let mut check = self.node.reports.examine_identity(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
-            check.warnings = self.node.secret_warnings(&[workspace]);
+            check.warnings.extend(self.node.secret_warnings(&[workspace]));
             Ok(check)
         })
     }

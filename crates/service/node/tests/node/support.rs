@@ -170,6 +170,7 @@ pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
         | Key::Slots { .. }
         | Key::Refolds { .. }
         | Key::Aliases { .. }
+        | Key::OfThing { .. }
         | Key::StoredBytes { .. }
         | Key::AuditRecord { .. }
         | Key::AuditedCustomer { .. }

@@ -125,7 +125,7 @@ fn read_ties(
         Ok(0)
     };
     let mut page = context
-        .apart(|| timeline::latest(context, &disclosed, view, folded, SHORT_ROWS_MAX, &mut add))?;
+        .apart(|| timeline::latest(context, &disclosed, folded, SHORT_ROWS_MAX, &mut add))?;
     let from = statements.and_then(|tally| tally.first);
     let mut to = statements.and_then(|tally| tally.last);
     to.iter_mut().for_each(|last| last.0 += 1);

@@ -71,18 +71,17 @@ impl<'a> FoldedCustomer<'a> {
     /// The latest interactions, if they were requested and are visible, and whether the budget has
     /// left some out.
     fn latest_interactions(&self) -> Result<(Option<Interactions>, bool), Error> {
-        let Self { context, view, folded, disclosed, options, .. } = *self;
+        let Self { context, folded, disclosed, options, .. } = *self;
         if options.interactions == 0 || !disclosed.shows_interactions() {
             return Ok((None, false));
         }
         let mut written = Vec::new();
-        let next =
-            timeline::latest(context, disclosed, view, folded, options.interactions, |one| {
-                let json = render::interaction(disclosed, one)?;
-                let bytes = json.get().len();
-                written.push(json);
-                Ok(bytes)
-            })?;
+        let next = timeline::latest(context, disclosed, folded, options.interactions, |one| {
+            let json = render::interaction(disclosed, one)?;
+            let bytes = json.get().len();
+            written.push(json);
+            Ok(bytes)
+        })?;
         let is_truncated = next.is_some() && written.len() < options.interactions;
         Ok((Some(written), is_truncated))
     }

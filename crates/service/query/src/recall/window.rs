@@ -42,8 +42,7 @@ impl Window {
     ) -> Result<Self, Error> {
         let bytes_max = context.part_bytes_max.saturating_mul(PARTS_OF_BUDGET);
         let mut window = Self { bytes: Vec::new(), rows: Vec::new(), bytes_max, truncated: false };
-        let has_strands = parts.iter().any(|part| part.strand.is_some());
-        if has_strands || !window.read_whole(context, parts, options)? {
+        if !parts.iter().all(Part::is_contiguous) || !window.read_whole(context, parts, options)? {
             window.read_latest(context, parts, options)?;
         }
         refund(context);

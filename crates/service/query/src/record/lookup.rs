@@ -1,7 +1,7 @@
 //! The use of a record by a request, whose view is ahead of the evaluator.
 
 use acquaint_customer_view::timeline::SHORT_ROWS_MAX;
-use acquaint_customer_view::{Depth, Folded, Part, ReadContext, extent};
+use acquaint_customer_view::{Depth, Folded, Part, ReadContext};
 use acquaint_error::Error;
 use acquaint_experience_model::Definitions;
 use acquaint_experience_rows::records::Records;
@@ -52,7 +52,7 @@ fn past_from_store<'a>(
     depth: Depth,
 ) -> Result<Option<Past<'a>>, Error> {
     let count = folded.profile.rollup.seen.count;
-    let parts = extent(&context.workspace.namespaces, view);
+    let parts = &folded.parts;
     // A short history is one range for each anchor, and is often in the cache of rows.
     let is_short = count <= (ROWS_PER_PART * parts.len()).min(SHORT_ROWS_MAX) as u64;
     // The rows of a remote group can have a revision that the local feed lacks yet.
@@ -70,7 +70,7 @@ fn past_from_store<'a>(
     };
     context.view.spend(latest_max(depth).min(count as usize) * ENTRY_BYTES)?;
     let mut record = Record { id: view.canonical, coverage, pages, added: None };
-    if !is_unrevised(context, &parts, &basis.cursor)?
+    if !is_unrevised(context, parts, &basis.cursor)?
         || !complete(context, &mut record, view, folded, definitions)?
     {
         return Ok(None);

@@ -19,7 +19,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use acquaint_customer_view::timeline::Merge;
-use acquaint_customer_view::{Depth, Folded, Part, ReadContext, Row, TimelineOptions, extent};
+use acquaint_customer_view::{Depth, Folded, Part, ReadContext, Row, TimelineOptions};
 use acquaint_error::Error;
 use acquaint_experience_model::{Definitions, Entry, History};
 use acquaint_experience_rows::records::{Coverage, Records};
@@ -87,7 +87,7 @@ pub fn current_record<'r>(
         }
     }
     let mut entries = Vec::new();
-    let floor = visit_past(context, view, folded, Depth::Notable, |row| {
+    let floor = visit_past(context, folded, Depth::Notable, |row| {
         entries.extend(entry(context, row, definitions));
     })?;
     let count = match floor {
@@ -98,7 +98,7 @@ pub fn current_record<'r>(
     // The sort is stable, so the entries of one time keep the order of the timeline.
     entries.reverse();
     entries.sort_by_key(|entry| entry.time);
-    let members = signature(view, &extent(&context.workspace.namespaces, view));
+    let members = signature(view, &folded.parts);
     Ok(Record {
         id: view.canonical,
         coverage: Coverage { members, count, floor, added_bytes: 0 },
@@ -138,7 +138,7 @@ fn complete(
     folded: &Folded,
     definitions: &Definitions,
 ) -> Result<bool, Error> {
-    let parts = extent(&context.workspace.namespaces, view);
+    let parts = &folded.parts;
     let count = folded.profile.rollup.seen.count;
     let Coverage { members, count: recorded, added_bytes, .. } = record.coverage;
     // Entries that have left the latest ones go only with a new build.
@@ -148,12 +148,12 @@ fn complete(
     let Some(missing) = missing.filter(|_| !folded.truncated && !is_overgrown) else {
         return Ok(false);
     };
-    if members != signature(view, &parts) {
+    if members != signature(view, parts) {
         return Ok(false);
     }
     record.added = match missing {
         0 => Some(Vec::new()),
-        _ => find_missing(context, record, &parts, folded, missing as usize, definitions)?,
+        _ => find_missing(context, record, parts, folded, missing as usize, definitions)?,
     };
     record.coverage.count = count;
     Ok(record.added.is_some())
@@ -226,6 +226,7 @@ fn signature(view: &ProfileView, parts: &[Part]) -> u64 {
     }
     for part in parts {
         (part.anchor, part.strand, &part.days).hash(&mut hasher);
+        part.without.iter().for_each(|(_, row)| row.0.hash(&mut hasher));
     }
     hasher.finish()
 }

@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::{Disclosure, Workspace};
 use acquaint_customer_view::{
-    Depth, Folded, ReadContext, Row, WholeStory, extent, is_complete, shelves, timeline,
+    Depth, Folded, ReadContext, Row, WholeStory, is_complete, shelves, timeline,
 };
 use acquaint_error::Error;
-use acquaint_experience_model::{Customer, Definitions, Entry, History, ROUTINE_MAX};
-use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_experience_model::{Customer, Definitions, History, ROUTINE_MAX};
+use acquaint_identity::ProfileView;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile, Timestamp};
 use acquaint_storage::Key;
@@ -34,10 +34,6 @@ pub struct Past<'a> {
     pub interactions: u64,
     /// The size of the rows of the notable ones.
     pub(crate) notable_bytes: usize,
-    /// The anchors of its things, if its workspace has messages under such ids.
-    pub things: BTreeSet<IdentifierId>,
-    /// The entries of the messages that it has through them.
-    pub joined: Vec<Entry>,
 }
 
 impl Past<'_> {
@@ -69,7 +65,7 @@ pub fn stored_past<'a>(
     let mut history = History::default();
     let mut interactions = 0;
     let mut notable_bytes = 0;
-    let end = visit_past(context, view, folded, depth, |row| {
+    let end = visit_past(context, folded, depth, |row| {
         let reading = Reading::of(&row.interaction, &context.workspace.story.aliases);
         history.add(&reading, &reading, definitions);
         note(&row.interaction);
@@ -98,7 +94,6 @@ pub fn past_without_events<'a>(
 /// latest first. Returns the time at which the former have reached a limit.
 pub(crate) fn visit_past(
     context: &ReadContext<'_>,
-    view: &ProfileView,
     folded: &Folded,
     depth: Depth,
     mut visit: impl FnMut(&Row),
@@ -111,14 +106,12 @@ pub(crate) fn visit_past(
         visit(row);
         Ok(0)
     };
-    let next =
-        timeline::latest_rows(context, &disclosed, view, folded, latest_max(depth), &mut add)?;
+    let next = timeline::latest_rows(context, &disclosed, folded, latest_max(depth), &mut add)?;
     if let Some(end) = next {
         context.view.refund(context.view.spent() - spent);
-        let parts = extent(&context.workspace.namespaces, view);
         let is_older = |key: &&Key| matches!(key, Key::Interaction { time, row, .. } if (time.0, row.0) < (end.time, end.row));
         let mut bytes_left = context.part_bytes_max;
-        for keys in shelves(context, &parts, folded, depth)?.keys.values() {
+        for keys in shelves(context, folded, depth)?.keys.values() {
             let reserved = bytes_left / 2;
             for key in keys.iter().filter(is_older) {
                 let row = folded.row(&context.view, key)?;
@@ -134,7 +127,7 @@ pub(crate) fn visit_past(
     Ok(next.map(|end| Timestamp(end.time)))
 }
 
-/// Completes a history with the identifiers, the accounts and the things of its customer.
+/// Completes a history with the identifiers and the accounts of its customer.
 pub(crate) fn past_with<'a>(
     context: &'a ReadContext<'_>,
     view: &ProfileView,
@@ -148,14 +141,6 @@ pub(crate) fn past_with<'a>(
         let (accounts, is_whole) = memberships(context, view, folded, &named)?;
         history.accounts = accounts;
         history.truncated |= !is_whole;
-    }
-    let of_things = context.join(history.reports())?;
-    let mut joined = Vec::new();
-    history.truncated |= of_things.truncated;
-    for row in &of_things.rows {
-        let reading = Reading::of(&row.interaction, &context.workspace.story.aliases);
-        history.add(&reading, &reading, definitions);
-        joined.extend(Entry::of(&reading, row.bytes, definitions));
     }
     history.is_anonymous = view.members.iter().all(|member| context.is_device(member.rank));
     let identifiers = view.members.iter().flat_map(|member| {
@@ -180,8 +165,6 @@ pub(crate) fn past_with<'a>(
         history,
         interactions: 0,
         notable_bytes: 0,
-        things: of_things.anchors.iter().map(|anchor| IdentifierId(anchor.0)).collect(),
-        joined,
     })
 }
 
@@ -209,7 +192,6 @@ pub(crate) fn whole_story(
     }
     // Each shelf may take half of the bytes that are left, so a quarter always fits.
     let is_same = context.disclosure.restriction().is_none()
-        && past.joined.is_empty()
         && !folded.truncated
         && rows.values().sum::<usize>() as u64 == rollup.story.notable
         && rows.iter().all(|((_, shelf), rows)| *rows <= Depth::Recent.rows_max(*shelf))

@@ -12,6 +12,7 @@
 
 mod findings;
 mod survey;
+mod things;
 
 use std::collections::BTreeMap;
 
@@ -93,6 +94,6 @@ pub(crate) fn examine(
         findings: findings::findings(&survey, now),
         identifiers: survey.identifiers,
         complete: survey.is_complete,
-        warnings: Vec::new(),
+        warnings: things::warnings(context)?,
     })
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use acquaint_api::ProfileKey;
-use acquaint_customer_view::{Attribution, Part, ReadContext};
+use acquaint_customer_view::{Attribution, Part, ReadContext, position_of};
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowValue, Trust};
 use acquaint_mentions::{TextMention, TextScan};
@@ -39,17 +39,15 @@ impl Elsewhere {
         let is_wanted = |one: &Identifier| {
             context.place_in_graph(one).is_some_and(|(_, vertex)| wanted.contains(&vertex))
         };
-        let whole = known.iter().filter(|part| part.days.is_none());
+        let whole = known.iter().filter(|part| part.days.is_none() && !part.is_thing);
         let whole: BTreeSet<_> = whole.map(|part| (part.anchor, part.strand)).collect();
         let (own, mut owners) =
             (person.view.as_ref().map(|view| view.canonical), Attribution::default());
         let mut visit = |mention: TextMention| -> Result<_, Error> {
             let ((anchor, strand), time) = (mention.place, mention.row.interaction.time);
+            let position = position_of(&mention.key)?;
             if [None, Some(strand)].iter().any(|strand| whole.contains(&(anchor, *strand)))
-                || person
-                    .steps
-                    .get(&anchor)
-                    .is_some_and(|own| own.contains(&(time, mention.key.clone())))
+                || known.iter().any(|one| one.is_thing && one.anchor == anchor && one.has(position))
                 || own.is_some() && owners.of(context, anchor, strand, time.day())? == own
             {
                 return Ok(ControlFlow::Continue(()));

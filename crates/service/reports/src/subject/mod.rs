@@ -186,7 +186,7 @@ impl Export<'_, '_> {
         self.document.section(Section::Interactions)?;
         let (context, person) = (self.context, self.person);
         let as_guest = person.elsewhere.as_guest.iter().filter(|_| self.with_inferred);
-        let mut outside = Vec::from_iter(as_guest.chain(person.steps.values().flatten()));
+        let mut outside = Vec::from_iter(as_guest);
         outside.sort_by_key(|(time, _)| *time);
         let mut outside = outside.into_iter().rev().peekable();
         // Writes the later messages that are outside the profile, and then this one.

@@ -10,7 +10,7 @@ use std::ops::ControlFlow;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_customer_view::timeline::Merge;
 use acquaint_customer_view::{
-    Claimants, Part, Reach, ReadContext, Steps, TimelineOptions, astray, certain,
+    Claimants, Part, Reach, ReadContext, TimelineOptions, astray, certain,
 };
 use acquaint_error::Error;
 use acquaint_identity::{
@@ -42,8 +42,6 @@ pub(super) struct Person {
     /// The number of inferred interactions that are not among them.
     pub(super) left_out: u64,
     pub(super) facts: Vec<FactRow>,
-    /// The messages that name nobody, under the ids of the person's things.
-    pub(super) steps: Steps,
     /// The messages that no identifier leads to.
     pub(super) elsewhere: Elsewhere,
     /// The profiles that only a page connects with the person.
@@ -60,7 +58,7 @@ impl Person {
         let (mut person, mut all, mut unknown) = (Self::default(), Vec::new(), None);
         match context.subject(key) {
             Ok(Reach { view, claims, .. }) => {
-                all = context.extent(&view)?;
+                all = stored_parts(context, &view)?;
                 person.claimants = context.claimants(&view, |_| true, ROWS)?;
                 person.claimants.ids.extend(claims.ids);
                 person.claimants.ids.remove(&view.canonical);
@@ -71,7 +69,7 @@ impl Person {
                     person.vertices.insert(member.vertex);
                     person.ids.extend(member.identifiers.iter().map(|one| IdentifierId(one.id.0)));
                 }
-                person.parts = context.extent(&certain)?;
+                person.parts = stored_parts(context, &certain)?;
                 person.view = Some(if with_inferred { view } else { certain });
             }
             Err(error @ Error::Refused { code: ErrorCode::ProfileNotFound, .. }) => {
@@ -84,7 +82,6 @@ impl Person {
         if person.add_facts(context)? {
             person.add_revoked(context, &mut all)?;
         }
-        person.steps = context.steps_of_things(if with_inferred { &all } else { &person.parts })?;
         person.elsewhere = Elsewhere::search(context, chunks, (&person, key), &all)?;
         let as_guest = person.elsewhere.as_guest.len() as u64;
         let is_empty = all.is_empty() && person.facts.is_empty() && as_guest == 0;
@@ -153,7 +150,7 @@ impl Person {
             if is_known || own().next().is_none() {
                 return Ok(());
             }
-            let part = Part { anchor, strength: Strength::Weak, strand, days: None };
+            let part = Part { strand, ..Part::whole(anchor, Strength::Weak) };
             if own().any(|(id, vertex)| *id == evidence.anchor && !divided.contains(vertex)) {
                 self.parts.push(part.clone());
             } else {
@@ -171,6 +168,13 @@ impl Person {
             for_each_row(context, &strands, &mut add)
         })
     }
+}
+
+/// The parts of a profile. An order that has moved away is still stored under her identifiers.
+fn stored_parts(context: &ReadContext<'_>, view: &ProfileView) -> Result<Vec<Part>, Error> {
+    let mut parts = context.extent(view)?;
+    parts.iter_mut().filter(|part| !part.is_thing).for_each(|part| part.without.clear());
+    Ok(parts)
 }
 
 /// The identifiers in a fact.

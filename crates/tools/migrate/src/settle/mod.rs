@@ -18,6 +18,7 @@ mod regrouped;
 mod report;
 mod segments;
 mod survey;
+mod things;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -82,6 +83,7 @@ async fn settle_on(
     found: &Findings,
     copies: &BTreeMap<GroupId, &OldStore>,
 ) -> Result<Report, Error> {
+    things::see_movable_orders(&node.local).await?;
     let workspaces = node.local.workspaces().all();
     let mut all = Vec::new();
     for workspace in &workspaces {

@@ -21,7 +21,8 @@ use acquaint_storage::{
 };
 
 use super::page::Page;
-use crate::rollups::{indexed, notable_key};
+use crate::machine::notable;
+use crate::rollups::indexed;
 
 /// Begins or continues the refold of an anchor. Returns whether it is complete.
 ///
@@ -69,14 +70,9 @@ pub(super) fn refold(
             }
             sums.last = Some((time, id, row.strand));
             let own = add(&mut sums, &row.interaction, &rules);
-            for shelf in Shelf::ALL {
-                let key = notable_key((workspace, anchor, id), &row.interaction, shelf);
-                if own == Some(shelf) {
-                    batch.put(&key, &NotableRow);
-                } else if batch.contains(&key)? {
-                    batch.delete(&key);
-                }
-            }
+            let at = (workspace, anchor, id);
+            let things = notable::replace(at, &row.interaction, own.as_ref(), batch)?;
+            page.note_things(things);
             page.note(anchor, row.strand, time.day());
         }
     }
@@ -101,8 +97,12 @@ pub(crate) fn add_late(
     Ok(())
 }
 
-/// Adds an interaction to the sums, and returns its shelf.
-fn add(sums: &mut RefoldSumsRow, interaction: &Interaction, rules: &ReadingRow) -> Option<Shelf> {
+/// Adds an interaction to the sums, and returns its shelf with the row there.
+fn add(
+    sums: &mut RefoldSumsRow,
+    interaction: &Interaction,
+    rules: &ReadingRow,
+) -> Option<(Shelf, NotableRow)> {
     let (own, shelf) = indexed(interaction, rules);
     let is_of_day = sums.last.is_some_and(|(time, ..)| time.day() == interaction.time.day());
     for (sum, has_texts) in [&mut sums.total].into_iter().chain(is_of_day.then_some(&mut sums.day))

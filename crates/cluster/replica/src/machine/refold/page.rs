@@ -56,6 +56,13 @@ impl Page {
         self.changed.insert(AddedInteractions { anchor, strand, day, facts: FactSections::ALL });
     }
 
+    /// Notes that the customers of these things may have changed.
+    pub(super) fn note_things(&mut self, things: Vec<IdentifierId>) {
+        for thing in things {
+            self.note(thing, AddedInteractions::OF_THING, Day(0));
+        }
+    }
+
     /// The changes for the local feed.
     pub(super) fn change(self) -> Option<FeedChange> {
         (!self.changed.is_empty()).then(|| FeedChange::Interactions(Vec::from_iter(self.changed)))

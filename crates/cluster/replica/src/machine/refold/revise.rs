@@ -11,7 +11,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
-use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, Flags, IdentifierId, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
 use acquaint_storage::row::{InteractionRow, SeenRow, StoredBytesRow, StrandRow};
@@ -21,9 +20,9 @@ use acquaint_storage::{
 
 use super::page::Page;
 use super::{annotations, hold, refolds, revised};
+use crate::machine::notable;
 use crate::machine::outbox::Output;
 use crate::machine::seen::MessageAt;
-use crate::rollups::notable_key;
 
 /// Applies the command.
 pub(crate) fn revise(
@@ -39,7 +38,7 @@ pub(crate) fn revise(
     let mut days = BTreeMap::new();
     for revision in revisions {
         let Revision { anchor, time, row, .. } = revision;
-        if let Some(old) = edit(workspace, revision, batch)? {
+        if let Some(old) = edit(workspace, revision, &mut page, batch)? {
             page.note(anchor, old.strand, time.day());
             strands.insert((anchor, old.strand));
             days.entry((anchor, time.day())).or_insert([(time, row); 2])[1] = (time, row);
@@ -85,6 +84,7 @@ fn is_empty_day(
 fn edit(
     workspace: WorkspaceId,
     Revision { anchor, time, row, edit }: Revision,
+    page: &mut Page,
     batch: &mut Batch<'_>,
 ) -> Result<Option<InteractionRow>, Error> {
     let slot = Slot::of(&anchor);
@@ -109,12 +109,12 @@ fn edit(
             time,
             row,
         });
-        for shelf in Shelf::ALL {
-            let key = notable_key((workspace, anchor, row), &old.interaction, shelf);
-            if batch.contains(&key)? {
-                batch.delete(&key);
-            }
-        }
+        page.note_things(notable::replace(
+            (workspace, anchor, row),
+            &old.interaction,
+            None,
+            batch,
+        )?);
         let message = MessageHash::of(old.interaction.message_id.as_str());
         let at = MessageAt { workspace, anchor, message };
         match edit {

@@ -139,8 +139,8 @@ async fn erasure_follows_the_ids_and_leaves_the_replies_of_others() {
 async fn a_step_fires_a_segment_and_ends_with_its_source_or_its_period() {
     let mut shop = Shop::new().await;
     shop.put("delivered", json!({"when": {"did": "Order Delivered"}})).await.unwrap();
-    let order = |user| did(user, 3, "Order Completed", json!({"order_id": user}));
-    shop.send(&[order("ada"), order("bob"), asks("cy", 20, "t"), reply(19, "t", "Hi")]).await;
+    let placed = |user| did(user, 3, "Order Completed", json!({"order_id": user}));
+    shop.send(&[placed("ada"), placed("bob"), asks("cy", 20, "t"), reply(19, "t", "Hi")]).await;
     assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "placed");
     let mut delivery = event("", "Order Delivered", now(), json!({"order_id": "ada"}));
     delivery.as_object_mut().unwrap().remove("userId");
@@ -195,18 +195,183 @@ async fn only_a_later_step_of_a_server_needs_no_customer() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_purpose_shows_a_step_only_with_its_thing() {
+async fn a_purpose_shows_a_step_like_one_that_names_its_customer() {
     let shop = Shop::new().await;
     let policy = "[purpose.parcels]\nevents = [\"Order Delivered\"]\nfields = [\"interactions\"]\n";
     shop.service.set_privacy_policy(&typed(json!({"policy": policy}))).await.unwrap();
     shop.send(&[
-        did("ada", 3, "Order Completed", json!({"order_id": 1})),
+        order("ada", 1, 80),
         did("", 2, "Order Delivered", json!({"order_id": 1})),
+        did("", 1, "Order Cancelled", json!({"order_id": 1})),
+        order("bob", 2, 80),
+        did("bob", 2, "Order Delivered", json!({"order_id": 2})),
+        did("bob", 1, "Order Cancelled", json!({"order_id": 2})),
     ])
     .await;
     let caller = caller(&shop.node).for_purpose(Some("parcels")).unwrap();
     let limited = NodeService::new(shop.node.clone(), caller);
-    assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "delivered");
-    assert!(!story(&limited, "ada").await.to_string().contains("delivered"));
+    assert_eq!(events(&limited, "ada").await, events(&limited, "bob").await);
+    assert!(!events(&limited, "ada").await.contains("Cancelled"));
+    shop.node.shutdown().await;
+}
+
+fn order(user: &str, id: u32, total: u32) -> Value {
+    did(user, 9, "Order Completed", json!({"order_id": id, "total": total, "currency": "EUR"}))
+}
+
+/// The events in the timeline of a customer, latest first.
+async fn events(service: &NodeService, user: &str) -> String {
+    let page = service.timeline(&format!("user_id:{user}"), &Default::default()).await.unwrap();
+    Vec::from_iter(page.interactions.into_iter().filter_map(|one| one.event)).join(", ")
+}
+
+/// The revenue and the refunds in a plain lookup.
+async fn money(shop: &Shop, user: &str) -> [u32; 2] {
+    let profile = shop.service.profile(&format!("user_id:{user}"), &Default::default()).await;
+    let totals = &json!(profile.unwrap())["orders"]["EUR"];
+    let whole = |amount: &str| amount.split('.').next().unwrap().parse().unwrap();
+    ["revenue", "refunded"].map(|name| totals[name].as_str().map_or(0, whole))
+}
+
+/// The message of the doctor about ids that reach nobody.
+async fn ambiguous_ids(shop: &Shop) -> Option<String> {
+    let warnings = shop.service.doctor().await.unwrap().warnings;
+    warnings.into_iter().find(|one| one.code == "ambiguous_id").map(|one| one.message)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_step_of_an_order_counts_once_or_not_at_all() {
+    let shop = Shop::new().await;
+    let refund = json!({"order_id": 1, "total": 20, "currency": "EUR"});
+    shop.send(&[order("ada", 1, 50), order("ada", 2, 100)]).await;
+    assert_eq!(money(&shop, "ada").await, [150, 0]);
+    shop.send(&[
+        did("", 5, "Order Refunded", refund),
+        did("", 4, "Order Cancelled", json!({"order_id": 2})),
+        did("cy", 8, "Order Shipped", json!({"order_id": 1})),
+    ])
+    .await;
+    assert_eq!(money(&shop, "ada").await, [50, 20]);
+    assert!(events(&shop.service, "ada").await.starts_with("Order Cancelled, Order Refunded"));
+    assert_eq!(events(&shop.service, "cy").await, "Order Shipped", "she has only got the parcel");
+    assert_eq!(ambiguous_ids(&shop).await, None);
+
+    shop.send(&[order("bob", 1, 30)]).await;
+    assert_eq!([money(&shop, "ada").await, money(&shop, "bob").await], [[50, 0], [30, 0]]);
+    assert!(ambiguous_ids(&shop).await.unwrap().ends_with("/1"));
+    shop.erase(&["bob"]).await;
+    assert_eq!(money(&shop, "ada").await, [50, 20]);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_id_with_many_holders_reaches_nobody() {
+    let shop = Shop::new().await;
+    shop.put("answered", json!({"when": {"did": "Email Sent"}})).await.unwrap();
+    let holders = Vec::from_iter((0..8).map(|number| asks(&format!("u{number}"), 5, "t")));
+    shop.send(&[holders, vec![reply(3, "t", "Your parcel")]].concat()).await;
+    assert_eq!(shop.members("answered").await.len(), 8);
+    assert_eq!(events(&shop.service, "u0").await, "Email Sent, Message Received");
+
+    shop.send(&[asks("u8", 4, "t")]).await;
+    assert_eq!(shop.members("answered").await.len(), 0);
+    assert_eq!(events(&shop.service, "u0").await, "Message Received");
+    assert!(ambiguous_ids(&shop).await.unwrap().ends_with("/t"));
+    shop.erase(&["u8"]).await;
+    assert_eq!(shop.members("answered").await.len(), 8);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_that_a_shop_moves_counts_for_its_last_customer() {
+    let shop = Shop::new().await;
+    shop.put("buyers", json!({"when": {"did": "Order Completed"}})).await.unwrap();
+    let placed = |user| {
+        let mut message = order(user, 1, 80);
+        message["messageId"] = format!("{}:order:1", caller(&shop.node).source).into();
+        message
+    };
+    shop.send(&[placed("ada"), did("ada", 8, "Order Shipped", json!({"order_id": 1}))]).await;
+    shop.send(&[did("ada", 10, "Song Played", json!({}))]).await;
+    assert_eq!(money(&shop, "ada").await, [80, 0]);
+    shop.send(&[placed("bob")]).await;
+    assert_eq!([money(&shop, "ada").await, money(&shop, "bob").await], [[0, 0], [80, 0]]);
+    assert_eq!(shop.members("buyers").await, [shop.id("bob").await].into());
+
+    shop.send(&[did("", 2, "Order Delivered", json!({"order_id": 1}))]).await;
+    assert_eq!(events(&shop.service, "ada").await, "Song Played");
+    assert_eq!(events(&shop.service, "bob").await, "Order Delivered, Order Completed");
+
+    let mut other = order("cy", 1, 30);
+    other["messageId"] = format!("{}:order:2", caller(&shop.node).source).into();
+    shop.send(&[other]).await;
+    let both = [money(&shop, "bob").await, money(&shop, "cy").await];
+    assert_eq!(both, [[80, 0], [30, 0]], "another order with the same number moves nothing");
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_customer_has_the_steps_of_a_case_from_an_own_message_until_it_moves() {
+    let shop = Shop::new().await;
+    // One letter for each day: opened, solved, moved, and without a customer, replied and moved.
+    let table = [("rOr", 2), ("OSr", 3), ("OrMr", 3), ("OmrmOr", 4)];
+    for (letters, _) in table {
+        let messages = (0_i64..).zip(letters.chars()).map(|(day, letter)| {
+            let (name, mut properties) = match letter {
+                'O' => ("Ticket Opened", json!({})),
+                'S' => ("Ticket Solved", json!({})),
+                'r' => ("Ticket Replied", json!({"from": "agent"})),
+                _ => ("Ticket Closed", json!({"moved": true})),
+            };
+            properties["ticket_id"] = letters.into();
+            did(if letter.is_uppercase() { letters } else { "" }, 9 - day, name, properties)
+        });
+        shop.send(&Vec::from_iter(messages)).await;
+    }
+    for (user, count) in table {
+        let found = events(&shop.service, user).await;
+        assert_eq!(found.split(", ").count(), count, "{user}: {found}");
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_of_an_own_message_counts_once() {
+    let shop = Shop::new().await;
+    let sent = |user, mut properties: Value| {
+        (properties["conversation_id"], properties["from"]) = ("t".into(), "agent".into());
+        did(user, 2, "Message Sent", properties)
+    };
+    let copied = [sent("bob", json!({"text": "Hello"})), sent("", json!({}))];
+    shop.send(&[[asks("ada", 4, "t"), asks("bob", 3, "t")], copied].concat()).await;
+    for user in ["ada", "bob"] {
+        assert_eq!(events(&shop.service, user).await, "Message Sent, Message Received");
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_expires_with_the_last_message_that_gives_it_a_customer() {
+    let shop = Shop::new().await;
+    let (lost, kept) = (reply(2, "a", "Dan of Elm Street"), reply(2, "b", "Still open"));
+    shop.send(&[asks("dan", 20, "a"), asks("dan", 20, "b"), asks("dan", 3, "b"), lost, kept]).await;
+    let (lifecycle, caller) = (&shop.node.lifecycle, caller(&shop.node));
+    lifecycle.set_retention(&caller, typed(json!({"interactionsDays": 10}))).await.unwrap();
+    while lifecycle.retention(&caller).await.unwrap().sweeping {
+        shop.settle().await;
+    }
+    let rest = export(&shop).await;
+    assert!(!rest.contains("Elm Street") && rest.contains("Still open"), "{rest}");
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_leaves_the_step_of_a_customer_who_has_just_arrived() {
+    let shop = Shop::new().await;
+    let opened = |user| did(user, 5, "Ticket Opened", json!({"ticket_id": 1}));
+    shop.send(&[opened("bea"), did("", 2, "Ticket Solved", json!({"ticket_id": 1}))]).await;
+    ingest(&shop.node, &[opened("cyd")]).await;
+    shop.erase(&["bea"]).await;
+    assert_eq!(story(&shop.service, "cyd").await["matters"][0]["state"], "closed");
     shop.node.shutdown().await;
 }

@@ -228,7 +228,7 @@ async fn nothing_that_a_topic_finds_stands_twice() {
 }
 
 #[tokio::test]
-async fn a_card_does_not_deny_a_step_that_names_nobody() {
+async fn a_card_finds_a_step_that_names_nobody() {
     let surface = tea_shop().await;
     let parcel = json!({"order_id": "T-12", "tracking_number": "ZX9", "carrier": "Hermes"});
     let mut shipped = at("2025-12-12T12:00:00Z", "Order Shipped", parcel);
@@ -236,7 +236,7 @@ async fn a_card_does_not_deny_a_step_that_names_nobody() {
     surface.batch(BASIC, &[shipped]).await;
     for query in ["topic=hermes", "from=2025-12-12&to=2025-12-12"] {
         let text = card(&surface, query).await;
-        assert!(text.contains("see under orders") && text.contains("ZX9"), "{text}");
+        assert!(text.contains("1 match") && text.contains("ZX9"), "{text}");
     }
     for query in ["topic=hermes&to=2025-12-11", "from=2025-12-12T12:00:01Z"] {
         assert!(card(&surface, query).await.contains("no match"), "{query}");
