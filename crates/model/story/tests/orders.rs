@@ -31,7 +31,7 @@ fn later_messages_change_the_order() {
         shop: Order Refunded {"order_id": 7, "total": 40} | shop: Order Refunded {"order_id": 7, "total": 40} => [Refunded] EUR 1:80.00 -2:80.00
         shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} | shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:5.00
         shop: Order Refunded {"order_id": 7, "total": 10, "refund_id": 1} | shop: Order Refunded {"order_id": 7, "total": 25, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:25.00
-        shop: Order Refunded {"order_id": 7, "total": 25, "refund_id": 1} | pay: Order Refunded {"order_id": 7, "total": 10, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:25.00
+        shop: Order Refunded {"order_id": 7, "total": 25, "refund_id": 1} | pay: Order Refunded {"order_id": 7, "total": 10, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:10.00
         shop: Order Completed {"order_id": 7, "status": "canceled"} | shop: Order Updated {"order_id": 7, "status": "shipped"} => [Shipped] EUR 1:80.00 -0:0.00
         shop: Order Refunded {"order_id": 7, "total": 20} | shop: Order Refunded {"order_id": 7} => [Refunded] EUR 1:80.00 -2:80.00
         shop: Order Refunded {"order_id": 7, "products": [{"product_id": "k", "quantity": 1}]} => [PartiallyRefunded] EUR 1:80.00 -1:30.00

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::OrderMessage;
+use super::{OrderMessage, author};
 use crate::Money;
 use crate::reading::{OrderEntry, OrderStep};
 
@@ -32,16 +32,16 @@ pub(super) fn mark(all: &mut [OrderMessage<'_>]) {
     }
 }
 
-/// Marks the refunds of an order that their sender has restated with the amount 0. A single
+/// Marks the refunds of an order that their author has restated with the amount 0. A single
 /// statement of 0 can be a refund with an unknown amount.
 fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
     let mut statements: BTreeMap<_, Vec<&OrderEntry>> = BTreeMap::new();
     for one in order.iter().filter(|one| one.entry.step == OrderStep::Refunded) {
         if let Some(id) = one.entry.refund {
-            statements.entry((one.sender, id)).or_default().push(one.entry);
+            statements.entry((author(one.sender), id)).or_default().push(one.entry);
         }
     }
-    for ((sender, id), entries) in statements {
+    for ((author, id), entries) in statements {
         // At one time, the lowest amount holds.
         let Some(latest) = entries.iter().max_by_key(|one| (one.moment(), Reverse(one.amount)))
         else {
@@ -53,7 +53,7 @@ fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
         }
         for one in order.iter_mut().filter(|one| one.entry.step == OrderStep::Refunded) {
             let is_same = one.entry.refund == Some(id) && one.entry.moment() <= latest.moment();
-            one.has_failed |= is_same && (one.sender == sender || !sender.public);
+            one.has_failed |= is_same && author.is_none_or(|own| own == one.sender || !own.public);
         }
     }
 }

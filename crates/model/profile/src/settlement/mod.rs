@@ -5,7 +5,7 @@
 //!   the order leads, and lower ones change nothing.
 //! - The latest step decides whether the order counts. A cancelled or unpaid order is neither
 //!   revenue nor refund.
-//! - Refunds never exceed their order. A later message of its sender restates a refund.
+//! - Refunds never exceed their order. A later message can restate a refund.
 
 mod failed_refunds;
 mod orders;
@@ -18,6 +18,7 @@ pub use renewals::Doubt;
 
 use crate::reading::{OrderEntry, OrderStep};
 use crate::rollup::{Purchases, Sender};
+use crate::system::System;
 use crate::{Currency, Money, Monoid, Orders, Sequence, Timestamp};
 
 const DAY_MS: i64 = 86_400_000;
@@ -201,7 +202,7 @@ impl Settlement {
             (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
         let restated = latest_statements(entries);
         for (sender, entry) in entries {
-            let latest = entry.refund.and_then(|id| restated.get(&(*sender, id)).copied());
+            let latest = entry.refund.and_then(|id| restated.get(&(author(sender), id)).copied());
             let amount = latest.unwrap_or(entry).refunded(prices);
             let own: &mut u32 = by_sender.entry((*sender, amount)).or_default();
             let all: &mut u32 = taken.entry(amount).or_default();
@@ -249,13 +250,22 @@ impl Settlement {
     }
 }
 
-/// The latest of each sender's sorted entries about each refund. At one time, the lowest amount
+/// The sender whose statements about a refund a message can replace. Keys and tokens of servers
+/// count as one, `None`, because a later export can come through another token. A connector does
+/// not: its first refund has the id under which an export has the sum of all.
+fn author(sender: &Sender) -> Option<&Sender> {
+    (sender.public || sender.system == System::Connector).then_some(sender)
+}
+
+/// The latest of each author's sorted entries about each refund. At one time, the lowest amount
 /// holds, because a shop repeats a refund that has failed with the amount 0.
-fn latest_statements<'e>(refunds: &[Sent<'e>]) -> BTreeMap<(&'e Sender, u64), &'e OrderEntry> {
+fn latest_statements<'e>(
+    refunds: &[Sent<'e>],
+) -> BTreeMap<(Option<&'e Sender>, u64), &'e OrderEntry> {
     let mut latest = BTreeMap::new();
     for &(sender, entry) in refunds {
         let Some(id) = entry.refund else { continue };
-        let known: &mut &OrderEntry = latest.entry((sender, id)).or_insert(entry);
+        let known: &mut &OrderEntry = latest.entry((author(sender), id)).or_insert(entry);
         if entry.moment() > known.moment() {
             *known = entry;
         }
