@@ -6,7 +6,7 @@ use acquaint_testing::{Host, WRITE_KEY_PUBLIC, apply_layout, form_cluster};
 use rand::prelude::*;
 
 use super::retention::sweep;
-use super::undo::{consents, import_text, profile, token, undo};
+use super::undo::{consents, import, import_text, profile, token, undo};
 use super::*;
 use crate::backup::{Target, fails, next_point};
 
@@ -84,6 +84,22 @@ async fn a_missing_row_loses_only_the_traits_that_the_snapshot_has_set() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_next_run_clears_a_trait_that_an_undo_has_uncovered() {
+    for rows in [OTHERS.to_owned(), with_ada("", "")] {
+        let server = node_with(&[]).await;
+        night(&server, &with_ada("gold", ""), "");
+        let other = json!({"type": "identify", "userId": "ada", "traits": {"plan": "staff"}});
+        let covering = import(&server, &[other]);
+        assert_eq!(night(&server, &rows, "")["removed"]["traitsKept"], 1);
+        assert_eq!(night(&server, &rows, "").get("undo"), None);
+        undo(&server, &covering, "");
+        assert_eq!(night(&server, &rows, "")["removed"]["traitsCleared"], 1);
+        assert_eq!(traits(&server, "ada").await.get("plan"), None);
+        assert_eq!(night(&server, &rows, "").get("undo"), None);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_doubtful_file_clears_nothing() {
     let server = node_with(&[]).await;
     night(&server, &with_ada("gold", ""), "");
@@ -150,18 +166,20 @@ async fn the_state_follows_an_undo_and_outlasts_retention_but_no_page_can_write_
     let server = node_with(&[]).await;
     let first = night(&server, &with_ada("gold", ""), "");
     night(&server, &with_ada("silver", ""), "");
-    undo(&server, &first, "");
-    night(&server, &with_ada("silver", ""), "");
-    assert_eq!(traits(&server, "ada").await["firstName"], "Ada");
+    let undone = undo(&server, &first, "");
+    assert_eq!([&undone["messages"], &undone["shared"]], [0, 3]);
+    let ada = json!({"plan": "silver", "firstName": "Ada", "email": "ada@shop.example"});
+    assert_eq!(traits(&server, "ada").await, ada);
+    assert_eq!(traits(&server, "bob").await["firstName"], "Bob");
 
     // The same marks in old messages, as after a year.
     let state = call(&server, "GET /v1/import-snapshots/members", Value::Null).await;
     let aged = node_with(&[]).await;
-    let old = state["messages"].as_array().unwrap().iter().map(|one| {
+    let old = state["messages"].as_array().unwrap().iter().zip(0..).map(|(one, place)| {
         let login = one["keys"][0].as_str().unwrap().trim_start_matches("user_id:");
         let context = json!({"importSnapshot": one["mark"], "ip": "expired-detail"});
         let members = json!({"type": "identify", "userId": login, "traits": one["traits"], "context": context});
-        event("", 300, members)
+        event("", 300 - place, members)
     });
     let old = Vec::from_iter(old);
     send(&aged, &old).await;

@@ -91,6 +91,21 @@ async fn a_corrected_import_gives_what_a_first_one_would() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_message_goes_with_the_last_run_that_has_stated_it() {
+    let server = node_with(&[]).await;
+    let ada = customer("ada");
+    let wrong = import(&server, &[ada.clone(), customer("bob")].concat());
+    let corrected = import(&server, &ada);
+    for counts in [[ada.len(), ada.len()], [0, 0]] {
+        let undone = undo(&server, &wrong, "");
+        assert_eq!([&undone["messages"], &undone["shared"]], counts);
+    }
+    assert_same_exports(&node_with(&ada).await, &server).await;
+    assert_eq!(undo(&server, &corrected, "")["messages"], ada.len());
+    assert!(!is_known(&server, "user_id:ada").await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn duplicates_stay_and_reused_ids_leave_no_trace() {
     let reused = |browser: u32| {
         (0..12).map(move |id| {
@@ -220,7 +235,7 @@ async fn any_node_of_a_layout_takes_a_run_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn runs_are_listed_as_long_as_an_undo_would_delete_something() {
+async fn runs_are_listed_as_long_as_they_have_messages() {
     let server = node_with(&customer("ada")).await;
     let runs = || {
         let all: Value = succeeds(at(&server, "import --runs --json")).parse().unwrap();

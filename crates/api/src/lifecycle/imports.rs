@@ -86,6 +86,8 @@ pub struct ImportUndoBody {
     pub messages: u64,
     /// Those of them with a refusal, which stays.
     pub refusing: u64,
+    /// The messages of the run that stay, because another run has stated them too.
+    pub shared: u64,
     /// The `page` of the next step. The undo is complete without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
@@ -209,6 +211,45 @@ impl ImportRunBody {
 /// snapshot, and its other members are the sender's.
 pub const SNAPSHOT_MEMBER: &str = "importSnapshot";
 
+/// The member of `context` with a [`RowState`].
+pub const STATE_MEMBER: &str = "importState";
+
+/// The mark of the message that has the present state of a row's ticket, subscription or order. In
+/// a run, a node adds a correction if an earlier export of the table has left another state.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowState {
+    /// The aspects that the message decides.
+    pub of: Vec<Aspect>,
+    /// The time of the row's last change, RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub updated: Option<String>,
+}
+
+impl RowState {
+    /// The `status` of a ticket that waits for its customer.
+    pub const WAITING: &str = "waiting_on_customer";
+}
+
+/// A part of the state of a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Aspect {
+    /// Whether a ticket is open.
+    Ticket,
+    /// The side for which an open ticket waits.
+    Wait,
+    /// Whether a subscription runs.
+    Subscription,
+    /// Whether an order counts.
+    Status,
+    /// The amount of an order.
+    Total,
+    /// The same as the sum of its items. It is compared only with other such sums.
+    Items,
+    /// The sum of its refunds.
+    Refunds,
+}
+
 /// A page of the messages of a snapshot.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
@@ -224,6 +265,8 @@ pub struct SnapshotBody {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
 pub struct SnapshotMessageBody {
+    /// The id of the message.
+    pub id: String,
     /// The time, RFC 3339.
     pub time: String,
     /// The identifiers as `namespace:value`, the strongest first.

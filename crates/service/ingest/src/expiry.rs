@@ -62,7 +62,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     let has_members =
         |value: &Value| matches!(value, Value::Map(map) if map.iter().next().is_some());
     interaction.set_annotation(None);
-    let import_run = interaction.import_run();
+    let import_runs = interaction.import_runs();
     let context = &mut interaction.context;
     // Without it, a snapshot could no longer clear the traits that stay.
     let snapshot = context.remove_entry(SNAPSHOT_MEMBER);
@@ -78,7 +78,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     }
     let has_context = !context.is_empty();
     context.extend(snapshot);
-    interaction.set_import_run(import_run);
+    interaction.set_import_runs(&import_runs);
     interaction.flags |= Flags::REDUCED;
     interaction.kind != Kind::Identify || !interaction.traits.is_empty() || has_context
 }

@@ -11,13 +11,14 @@ use acquaint_error::Error;
 use acquaint_profile::{
     Identifier, Identifiers, Interaction, MessageId, StrandId, Trust, strand_id,
 };
+use acquaint_storage::command::IngestMessage;
 use acquaint_storage::row::SeenRow;
 use acquaint_storage::{Key, MessageHash, Read, Slot};
 
-use crate::Ingest;
 use crate::ingest::NormalizedRequest;
 use crate::normalize::Origin;
 use crate::statements::without_name;
+use crate::{Ingest, accepted_message};
 
 /// The preset of connectors for mail, and the start of the ids that the reader of mails gives.
 const MAIL_PRESET: &str = "mail";
@@ -31,7 +32,7 @@ struct Twin {
 }
 
 impl Ingest {
-    /// Removes such messages from a request, as duplicates.
+    /// Makes duplicates of such messages.
     pub(crate) async fn drop_stored_twins(
         &self,
         origin: Origin,
@@ -64,15 +65,21 @@ impl Ingest {
                     let is_twin = |row: SeenRow| strand.is_none_or(|one| one == row.strand);
                     for key in keys {
                         if view.get::<SeenRow>(&key)?.is_some_and(is_twin) {
-                            stored.push(position);
+                            stored.push((position, strand));
                             break;
                         }
                     }
                 }
-                stored.dedup();
+                stored.dedup_by_key(|(position, _)| *position);
                 Ok(stored)
             });
-            for position in Box::pin(stored).await?.into_iter().rev() {
+            for (position, strand) in Box::pin(stored).await?.into_iter().rev() {
+                // A row goes on in its stored form, so that this gets the mark of the run.
+                let message = &mut entry.batch.messages.messages[position];
+                if let Some(row) = strand.and_then(|one| in_strand(workspace, message, one)) {
+                    *message = row;
+                    continue;
+                }
                 entry.batch.messages.messages.remove(position);
                 let verdict = &mut request.verdicts[entry.indexes.remove(position)];
                 verdict.verdict = VerdictKind::Duplicate;
@@ -108,7 +115,7 @@ fn twins(
         let imported = hash.filter(|_| may_be_mail).map(|one| format!("{}{one}", MessageId::LINE));
         return Vec::from_iter(imported.map(of_mail));
     }
-    let of_row = |strand| Twin { message: MessageHash::of(id), strand: Some(strand) };
+    let of_row = |(strand, _)| Twin { message: MessageHash::of(id), strand: Some(strand) };
     let mut twins = Vec::from_iter(earlier_strands(workspace, interaction).into_iter().map(of_row));
     if let Some(hash) = id.strip_prefix(MessageId::LINE).filter(|_| may_be_mail) {
         twins.extend(connectors.iter().map(|name| of_mail(format!("{name}:{MAIL_PREFIX}{hash}"))));
@@ -116,14 +123,30 @@ fn twins(
     twins
 }
 
-/// The other strands that an earlier import can have given an interaction.
-fn earlier_strands(workspace: &Workspace, interaction: &Interaction) -> Vec<StrandId> {
+/// A message with the identifiers of one of its earlier strands.
+fn in_strand(
+    workspace: &Workspace,
+    message: &IngestMessage,
+    strand: StrandId,
+) -> Option<IngestMessage> {
+    let earlier = earlier_strands(workspace, &message.interaction);
+    let (_, identifiers) = earlier.into_iter().find(|(own, _)| *own == strand)?;
+    let interaction = Interaction { identifiers, ..message.interaction.clone() };
+    Some(IngestMessage { causes: message.causes, ..accepted_message(workspace, interaction) })
+}
+
+/// The other strands that an earlier import can have given an interaction, with their identifiers.
+fn earlier_strands(
+    workspace: &Workspace,
+    interaction: &Interaction,
+) -> Vec<(StrandId, Identifiers)> {
     let (all, namespaces) = (&interaction.identifiers, &workspace.namespaces);
     let is_vendor_id = |one: &Identifier| namespaces.is_vendor_id(one.namespace.as_str());
     let others = || all.iter().filter(|one| !is_vendor_id(one));
     let strand = |identifiers: Vec<Identifier>| {
-        let ids = Identifiers::new(namespaces, identifiers).ok()?.ids(&workspace.secret);
-        Some(strand_id(&ids, interaction.trust, interaction.is_from_mail()))
+        let identifiers = Identifiers::new(namespaces, identifiers).ok()?;
+        let ids = identifiers.ids(&workspace.secret);
+        Some((strand_id(&ids, interaction.trust, interaction.is_from_mail()), identifiers))
     };
     let mut strands = Vec::new();
     if all.iter().any(is_vendor_id) {

@@ -49,6 +49,7 @@ impl Revisions {
             Edit::Erase | Edit::Expire | Edit::Withdraw => {
                 self.strands.insert(StrandPlace { anchor, strand });
             }
+            Edit::Unmark(_) => {}
         }
         self.list.push(Revision { anchor, time, row, edit });
         self.pass(anchor, false);
@@ -93,7 +94,7 @@ impl Lifecycle {
                 Edit::Erase => "erase",
                 Edit::Expire => "expire",
                 Edit::Replace(_) => "replace",
-                Edit::Withdraw => "withdraw",
+                Edit::Withdraw | Edit::Unmark(_) => "withdraw",
             };
             self.metrics.revisions.with_label_values(&[edit]).inc();
         }

@@ -119,4 +119,6 @@ pub enum Edit {
     Replace(Box<InteractionRow>),
     /// Deletes it as if it had never arrived. Unlike `Expire`, it leaves no trace of a reused id.
     Withdraw,
+    /// Removes a run of an import from its mark, unless that is its only one.
+    Unmark(i64),
 }

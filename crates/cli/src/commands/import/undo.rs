@@ -33,6 +33,7 @@ pub(super) struct Undo<'a> {
 struct Counts {
     messages: u64,
     refusing: u64,
+    shared: u64,
 }
 
 impl Undo<'_> {
@@ -51,6 +52,7 @@ impl Undo<'_> {
             let (step, _) = step.await.map_err(|error| stopped(error, &counts))?;
             counts.messages += step.messages;
             counts.refusing += step.refusing;
+            counts.shared += step.shared;
             request.page = step.next;
             if request.page.is_none() {
                 return Ok(counts);
@@ -58,15 +60,20 @@ impl Undo<'_> {
         }
     }
 
-    async fn print_text(&self, Counts { messages, refusing }: Counts) -> anyhow::Result<()> {
+    async fn print_text(&self, counts: Counts) -> anyhow::Result<()> {
+        let Counts { messages, refusing, shared } = counts;
         let run = self.run;
         let verb = if self.dry_run { "would be deleted" } else { "deleted" };
-        let mut text = match messages {
+        let mut text = match messages + shared {
             0 => format!("run {run} has no messages: it is undone, or has added none here"),
             _ => format!("{} of run {run} {verb}", counted(messages, "message")),
         };
         if refusing > 0 {
             text.push_str(&format!(", {} with a refusal", grouped(refusing)));
+        }
+        if shared > 0 {
+            let kept = counted(shared, "message");
+            text.push_str(&format!("\n{kept} kept for other runs, which `import --runs` lists"));
         }
         terminal::print(&format!("{text}\n"))?;
         let mut heading = "these refusals stay; only a later grant lifts one:\n";
@@ -78,9 +85,10 @@ impl Undo<'_> {
         .await
     }
 
-    async fn print_json(&self, Counts { messages, refusing }: Counts) -> anyhow::Result<()> {
+    async fn print_json(&self, counts: Counts) -> anyhow::Result<()> {
+        let Counts { messages, refusing, shared } = counts;
         let Self { run, dry_run, .. } = self;
-        let counts = format!(r#""messages":{messages},"refusing":{refusing}"#);
+        let counts = format!(r#""messages":{messages},"refusing":{refusing},"shared":{shared}"#);
         terminal::print(&format!(r#"{{"run":"{run}","dryRun":{dry_run},{counts},"refusals":["#))?;
         let mut separator = "";
         self.print_refusals(|refusal| {

@@ -174,7 +174,14 @@ impl Ingest {
             message;
         self.load_strand(&location, batch)?;
         let met = self.message_at(&location).seen(location.strand, batch)?;
-        if matches!(met, Seen::Duplicate(_)) {
+        if let Seen::Duplicate(first) = &met {
+            // The undo of an earlier run must leave what this one has stated too.
+            if let Some(run) = interaction.import_run() {
+                // The stored message has the sequence of its first receipt.
+                let stored = InteractionLocation { row: first.row, ..location };
+                let key = self.interaction_key(&stored, first.time);
+                refold::change_mark(self.workspace, &key, |one| one.add_import_run(run), batch)?;
+            }
             return Ok(MessageOutcome { duplicate: true, ..MessageOutcome::default() });
         }
         let time = interaction.time;

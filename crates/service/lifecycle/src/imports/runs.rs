@@ -28,8 +28,8 @@ impl Lifecycle {
             while search.continues() {
                 let read = self.read(caller.workspace, move |context| {
                     search.advance(context, |_, row| {
-                        let is_new = count(&mut runs, &row.interaction);
-                        Ok((usize::from(is_new), ControlFlow::Continue(())))
+                        let new_runs = count(&mut runs, &row.interaction);
+                        Ok((new_runs, ControlFlow::Continue(())))
                     })?;
                     Ok((runs, search))
                 });
@@ -44,26 +44,27 @@ impl Lifecycle {
     }
 }
 
-/// Adds a message to its run. Returns whether it is the first one.
-fn count(runs: &mut BTreeMap<i64, ImportRunBody>, message: &Interaction) -> bool {
+/// Adds a message to its runs. Returns the number of those whose first message it is.
+fn count(runs: &mut BTreeMap<i64, ImportRunBody>, message: &Interaction) -> usize {
     // The opt-outs that an undo leaves have the mark too, but no undo would delete them.
-    let Some(number) = message.import_run().filter(|_| opt_outs::kept(message).is_none()) else {
-        return false;
-    };
+    let numbers = message.import_runs();
+    if numbers.is_empty() || opt_outs::kept(message).is_some() {
+        return 0;
+    }
     let mut one = ImportRunBody::default();
     (one.began, one.source) = (message.received.to_string(), message.source.clone());
     one.snapshot = snapshots::name_of(message);
     // The names of pages and the ids of accounts are no kinds, and can be personal.
     let event = message.tracked_event().unwrap_or(message.kind.as_str());
     (one.messages, one.events) = (1, [(event.to_owned(), 1)].into());
-    match runs.entry(number) {
-        Entry::Occupied(known) => {
-            known.into_mut().add(one);
-            false
-        }
-        Entry::Vacant(place) => {
-            place.insert(one).run = ImportRun::of_number(number).to_string();
-            true
+    let known_before = runs.len();
+    for number in numbers {
+        match runs.entry(number) {
+            Entry::Occupied(known) => known.into_mut().add(one.clone()),
+            Entry::Vacant(place) => {
+                place.insert(one.clone()).run = ImportRun::of_number(number).to_string();
+            }
         }
     }
+    runs.len() - known_before
 }

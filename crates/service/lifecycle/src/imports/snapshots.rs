@@ -64,6 +64,7 @@ pub(super) fn name_of(message: &Interaction) -> Option<String> {
 
 fn statements(message: &Interaction) -> SnapshotMessageBody {
     let mut body = SnapshotMessageBody::default();
+    body.id = message.message_id.to_string();
     body.time = message.time.to_string();
     body.keys = message.identifiers.iter().map(ToString::to_string).collect();
     body.traits = message.traits.iter().map(|(name, one)| (name.clone(), one.to_json())).collect();

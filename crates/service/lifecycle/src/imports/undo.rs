@@ -5,6 +5,7 @@
 //! ```
 //!
 //! - The marks are its only state, so any node can continue it, or begin it again.
+//! - A message that another run has stated too only loses the mark of this one.
 //! - An opt-out is stored again before its message goes.
 //! - It states no safeguards: the graph becomes that of the remaining messages.
 
@@ -37,6 +38,7 @@ struct Withdrawal {
     statements: Vec<Interaction>,
     messages: u64,
     refusing: u64,
+    shared: u64,
 }
 
 impl Withdrawal {
@@ -44,7 +46,11 @@ impl Withdrawal {
         let mut found = Self::default();
         let resumed = search.anchor();
         search.advance_in_run(context, run, |key, row| {
-            if opt_outs::kept(&row.interaction).is_none() {
+            let is_message = opt_outs::kept(&row.interaction).is_none();
+            if is_message && row.interaction.import_runs().len() > 1 {
+                found.shared += 1;
+                found.revisions.push(key, row.strand, Edit::Unmark(run.number()));
+            } else if is_message {
                 let statements = opt_outs::statements(context, run, &row.interaction)?;
                 found.messages += 1;
                 found.refusing += u64::from(!statements.is_empty());
@@ -82,10 +88,11 @@ impl Lifecycle {
                 (found, search) = read.await?;
                 body.messages += found.messages;
                 body.refusing += found.refusing;
+                body.shared += found.shared;
                 if deletes && found.messages > 0 {
                     strands.extend(self.withdraw(ingest, workspace, found).await?);
                 } else if deletes {
-                    // The read can have left an anchor that an earlier one holds.
+                    // The read can have found marks, or left an anchor that an earlier one holds.
                     strands.extend(self.revise(workspace, found.revisions).await?);
                 }
             }

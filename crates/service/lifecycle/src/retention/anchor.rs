@@ -111,6 +111,7 @@ impl AnchorSweep {
                 match edit {
                     Edit::Replace(_) => counts.reduced += 1,
                     Edit::Expire | Edit::Erase | Edit::Withdraw => counts.removed += 1,
+                    Edit::Unmark(_) => {}
                 }
                 if edit == Edit::Expire {
                     expired.push(key, row);

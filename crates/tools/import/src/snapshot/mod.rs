@@ -10,6 +10,8 @@
 //!   retention, exports and backups treat it as they treat them.
 //! - A message has no time and the id of a line. A node therefore dates its traits at the receipt,
 //!   lets its grants lift no refusal, and rejects it for an erased person.
+//! - A run sends the ids of the stored messages that still hold again. As duplicates they get its
+//!   mark, so the undo of an earlier run leaves them.
 //! - A run that stops halfway leaves a true state, and the next one sends the rest.
 
 mod people;

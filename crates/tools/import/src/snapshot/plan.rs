@@ -13,7 +13,7 @@ use super::state::{Resident, State, StoredRow};
 use super::{CONSENT, Missing, RowStamp, SnapshotName, TRAIT, hash, people};
 use crate::error::Error;
 use crate::mapping::Members;
-use crate::messages::{Entry, Item, Reject, identifiers};
+use crate::messages::{ADDRESSES, Entry, Item, Reject, identifiers};
 use crate::proposal::Question;
 
 /// The rows from which a trait that all have lost is a missing column, and no chance.
@@ -36,7 +36,8 @@ pub struct Changes {
 pub struct Plan {
     /// The numbers of rows.
     pub changes: Changes,
-    /// The messages with new values, and the rejected lines, in the order of the file.
+    /// The messages with new values, the duplicates for unchanged ones, and the rejected lines, in
+    /// the order of the file.
     pub items: Vec<Result<Entry, Reject>>,
     /// The traits that go when those are stored.
     pub removals: Removals,
@@ -81,13 +82,17 @@ impl Plan {
             name_sets: HashSet::new(),
             new_addresses: HashSet::new(),
         };
-        state.rows.retain(|_, row| row.digest().is_some());
+        let former = Vec::from_iter(state.rows.extract_if(|_, row| row.digest().is_none()));
         let known = state.rows.values().filter(|row| !row.is_further).count() as u64;
         let mut items = Vec::new();
         for (key, item) in rows.all {
             match (key, item) {
                 (Some(key), Ok(entry)) => {
                     let stored = state.rows.remove(&key);
+                    if let Some(stored) = &stored {
+                        let repeated = repetitions(name, &key, &entry, stored)?;
+                        items.extend(repeated.into_iter().map(Ok));
+                    }
                     items.extend(comparing.compare(key, entry, stored)?.map(Ok));
                 }
                 (_, item) => items.push(item),
@@ -101,7 +106,8 @@ impl Plan {
         let unread = items.iter().find_map(|item| Some(item.as_ref().err()?.line));
         let unread = unread.filter(|_| missing.is_none());
         comparing.add_missing(state, missing != Some(Missing::Keep) && unread.is_none());
-        let Comparing { changes, removals, present, .. } = comparing;
+        let Comparing { changes, mut removals, present, .. } = comparing;
+        removals.extend(former.into_iter().filter_map(|(key, row)| Removal::of_overdue(key, row)));
         let doubt = match lost_columns.first() {
             _ if 2 * changes.missing > known => {
                 Some(format!("the file lacks {} of the {known} rows", changes.missing))
@@ -136,14 +142,7 @@ impl Comparing<'_> {
         entry: Entry,
         stored: Option<StoredRow>,
     ) -> Result<Option<Entry>, Error> {
-        let mut message = parsed(&entry)?;
-        // A decision with a time of its own is the same event in every run.
-        let is_dated = message.get("type").is_some_and(|kind| kind == "track");
-        let time = if is_dated { None } else { remove_time_and_id(&mut message) };
-        // A refusal with another time can be a new one.
-        let is_refusing =
-            decisions(&mut message).is_some_and(|all| all.values().any(|one| *one == false));
-        let digest = digest(&message, entry.is_further, time.filter(|_| is_refusing));
+        let (mut message, digest) = with_digest(&entry)?;
         let is_same_digest = stored.as_ref().is_some_and(|row| row.digest() == Some(&digest));
         let resident = self.residents.get(&entry.line).copied().filter(|_| !entry.is_further);
         let mut is_sent =
@@ -161,7 +160,7 @@ impl Comparing<'_> {
                     // A cell that cannot be read is not an empty one.
                     let removal =
                         Removal::of_values(&key, stored, &names, entry.remarks.is_empty());
-                    match is_sent || removal.is_some() {
+                    match is_sent || removal.as_ref().is_some_and(Removal::is_news) {
                         true => self.changes.changed += 1,
                         false => self.changes.unchanged += 1,
                     }
@@ -180,7 +179,7 @@ impl Comparing<'_> {
             further: entry.is_further,
             ..RowStamp::default()
         };
-        match is_dated {
+        match is_dated(&message) {
             true => self.name.mark(&mut message, &mark),
             false => self.name.stamp(&mut message, self.run, &mark),
         }
@@ -189,7 +188,8 @@ impl Comparing<'_> {
 
     /// Records that the list has a row, and returns the names of its values.
     fn remember(&mut self, key: &str, message: &Members) -> Arc<BTreeSet<String>> {
-        let names = Arc::new(names_in(message));
+        let names = values_in(message).into_iter().map(|(name, _)| name);
+        let names = Arc::new(BTreeSet::from_iter(names));
         let names = self.name_sets.get(&names).cloned().unwrap_or(names);
         self.name_sets.insert(Arc::clone(&names));
         self.present.insert(key.to_owned(), Arc::clone(&names));
@@ -224,9 +224,60 @@ impl Comparing<'_> {
             }
             if has_moved || clears {
                 self.removals.push(Removal::of_row(key, row));
+            } else {
+                self.removals.extend(Removal::of_overdue(key, row));
             }
         }
     }
+}
+
+/// The duplicates by which a run marks the stored messages that its row states again.
+fn repetitions(
+    name: &SnapshotName,
+    key: &str,
+    entry: &Entry,
+    stored: &StoredRow,
+) -> Result<Vec<Entry>, Error> {
+    let (mut message, digest) = with_digest(entry)?;
+    let values = if entry.is_further { Vec::new() } else { values_in(&message) };
+    let ids = stored.restated(&digest, &values);
+    if !entry.is_further {
+        // Id and identifiers make a duplicate.
+        remove_values(&mut message);
+    }
+    let row = key.to_owned();
+    name.mark(&mut message, &RowStamp { row, further: entry.is_further, ..RowStamp::default() });
+    let repetition = |id: String| {
+        message.insert("messageId".to_owned(), id.into());
+        Entry { is_further: true, ..Entry::new(entry.line, json!(message).to_string()) }
+    };
+    Ok(ids.into_iter().map(repetition).collect())
+}
+
+/// Removes the consents, and the traits that are no identifiers.
+fn remove_values(message: &mut Members) {
+    if let Some(Value::Object(traits)) = message.get_mut("traits") {
+        traits.retain(|name, _| ADDRESSES.contains(&name.as_str()));
+    }
+    if let Some(decisions) = decisions(message) {
+        decisions.clear();
+    }
+}
+
+/// The message of a row as a run sends it, and its digest.
+fn with_digest(entry: &Entry) -> Result<(Members, String), Error> {
+    let mut message = parsed(entry)?;
+    let time = if is_dated(&message) { None } else { remove_time_and_id(&mut message) };
+    // A refusal with another time can be a new one.
+    let is_refusing =
+        decisions(&mut message).is_some_and(|all| all.values().any(|one| *one == false));
+    let digest = digest(&message, entry.is_further, time.filter(|_| is_refusing));
+    Ok((message, digest))
+}
+
+/// Whether it is a decision with a time of its own, which is the same event in every run.
+fn is_dated(message: &Members) -> bool {
+    message.get("type").is_some_and(|kind| kind == "track")
 }
 
 /// Lets a message count at its receipt. Returns the time that it had.
@@ -256,13 +307,14 @@ fn decisions(message: &mut Members) -> Option<&mut Members> {
 }
 
 /// The traits and consents of a row, by their names in the state.
-fn names_in(message: &Members) -> BTreeSet<String> {
-    let named = |prefix: &str, all: Option<&Value>| {
-        let names = all.and_then(Value::as_object).into_iter().flat_map(|all| all.keys());
-        Vec::from_iter(names.map(|name| format!("{prefix}{name}")))
-    };
+fn values_in(message: &Members) -> Vec<(String, &Value)> {
     let consents = message.get("context").map(|one| &one["consent"]["categoryPreferences"]);
-    named(TRAIT, message.get("traits")).into_iter().chain(named(CONSENT, consents)).collect()
+    let mut values = Vec::new();
+    for (prefix, all) in [(TRAIT, message.get("traits")), (CONSENT, consents)] {
+        let members = all.and_then(Value::as_object).into_iter().flatten();
+        values.extend(members.map(|(name, value)| (format!("{prefix}{name}"), value)));
+    }
+    values
 }
 
 /// Leaves only the values that differ from the stored ones. Returns whether there are any.

@@ -2,6 +2,8 @@
 //!
 //! A trait is cleared only if its value is the snapshot's: the row has stated it last, and no other
 //! source had given the customer that value before. A consent and an address always stay.
+//!
+//! Each later run looks at a kept trait again, because an undo can uncover the row's value.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -17,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::rows::add_id;
-use super::state::{StoredRow, milliseconds};
+use super::state::{StoredRow, StoredValue, milliseconds};
 use super::{RowStamp, SnapshotName, TRAIT, hash};
 use crate::mapping::Members;
 use crate::messages::ADDRESSES;
@@ -35,6 +37,8 @@ pub(super) struct Removal {
     keys: Vec<String>,
     /// The traits, each with the time at which the row has stated it.
     traits: Vec<(String, i64)>,
+    /// The same for those that earlier runs have kept.
+    overdue: Vec<(String, i64)>,
 }
 
 /// The removals of a run.
@@ -83,9 +87,22 @@ impl Removal {
         let names = stored.values().map(|one| one.name.to_string());
         let names = names.filter(|name| has_traits || !name.starts_with(TRAIT));
         let left = Vec::from_iter(names.filter(|name| !kept.contains(name)));
-        (!left.is_empty()).then(|| {
-            Self::new(RowStamp { row: row.to_owned(), left, ..RowStamp::default() }, stored)
-        })
+        let mark = RowStamp { row: row.to_owned(), left, ..RowStamp::default() };
+        Some(Self::new(mark, stored)).filter(Self::has_work)
+    }
+
+    /// The removal of the traits that earlier runs have kept, if there are any.
+    pub(super) fn of_overdue(row: String, stored: StoredRow) -> Option<Self> {
+        Some(Self::new(RowStamp { row, ..RowStamp::default() }, stored)).filter(Self::has_work)
+    }
+
+    /// Whether the row loses anything in this run.
+    pub(super) fn is_news(&self) -> bool {
+        self.mark.gone || !self.mark.left.is_empty()
+    }
+
+    fn has_work(&self) -> bool {
+        self.is_news() || !self.overdue.is_empty()
     }
 
     /// The names of the values that a present row loses.
@@ -98,22 +115,21 @@ impl Removal {
     pub(super) fn spare(&mut self, names: &[String]) -> bool {
         self.mark.left.retain(|name| !names.contains(name));
         self.traits.retain(|(name, _)| !names.contains(&format!("{TRAIT}{name}")));
-        !self.mark.left.is_empty()
+        self.has_work()
     }
 
     fn new(mark: RowStamp, stored: StoredRow) -> Self {
         let lost = stored
             .values()
             .filter(|one| mark.gone || mark.left.iter().any(|name| **name == *one.name));
-        let traits = lost.filter_map(|one| Some((one.name.strip_prefix(TRAIT)?, one.time)));
-        let traits = traits.filter(|(name, _)| !ADDRESSES.contains(name));
-        let traits = traits.map(|(name, time)| (name.to_owned(), time)).collect();
+        let traits = lost.filter_map(clearable).collect();
+        let overdue = stored.uncleared().filter_map(clearable).collect();
         let mut keys = stored.keys;
         // A login alone links nothing. Without one, the message needs the anchor of its row.
         if let Some(login) = keys.iter().find(|key| key.starts_with("user_id:")) {
             keys = vec![login.clone()];
         }
-        Self { mark, keys, traits }
+        Self { mark, keys, traits, overdue }
     }
 
     /// The key that belongs to the row's customer alone.
@@ -137,6 +153,12 @@ impl Removal {
         }
         message
     }
+}
+
+/// The name of a trait that a run can clear, and the time of its statement.
+fn clearable(value: &StoredValue) -> Option<(String, i64)> {
+    let name = value.name.strip_prefix(TRAIT).filter(|name| !ADDRESSES.contains(name))?;
+    Some((name.to_owned(), value.time()?))
 }
 
 impl Removals {
@@ -170,13 +192,17 @@ impl Removals {
         };
         let found = with_service_retries(retries_max, || service.profiles(&request)).await?;
         let mut reads = Vec::new();
+        let mut postponed = 0;
         for (removal, answer) in page.iter().zip(&found.answers) {
             if let Some(profile) = &answer.profile {
                 reads.push(self.message_of(removal, profile, service, retries_max));
+            } else if removal.is_news() {
+                postponed += 1;
             }
         }
-        let messages: Vec<(String, Counts)> =
+        let messages: Vec<Option<(String, Counts)>> =
             futures::stream::iter(reads).buffered(IN_FLIGHT).try_collect().await?;
+        let messages = Vec::from_iter(messages.into_iter().flatten());
         let mut stored = 0;
         if !messages.is_empty() {
             let texts = Vec::from_iter(messages.iter().map(|(json, _)| json.as_str()));
@@ -192,24 +218,25 @@ impl Removals {
         }
         // The numbers of an upload come from its form.
         removed.messages = removed.messages.saturating_add(stored);
-        removed.postponed = removed.postponed.saturating_add(page.len() as u64 - stored);
+        postponed += messages.len() as u64 - stored;
+        removed.postponed = removed.postponed.saturating_add(postponed);
         position.clone_from(&last.mark.row);
         Ok(true)
     }
 
-    /// The message of a removal, with the numbers of its traits.
+    /// The message of a removal, with the numbers of its traits. `None` if it would say nothing.
     async fn message_of(
         &self,
         removal: &Removal,
         profile: &ProfileBody,
         service: &dyn Service,
         retries_max: u32,
-    ) -> Result<(String, Counts), ServiceError> {
+    ) -> Result<Option<(String, Counts)>, ServiceError> {
         let keys = profile.identifiers.iter().flatten();
         let keys = keys.map(|one| hash(&format!("{}:{}", one.namespace, one.value)));
         let listed = Vec::from_iter(keys.filter_map(|key| self.present.get(&key)));
         let (mut cleared, query) = (Vec::new(), TraitHistoryQuery::default());
-        for (name, time) in &removal.traits {
+        for (name, time) in removal.traits.iter().chain(&removal.overdue) {
             let stated = profile.traits.as_ref().and_then(|traits| traits.get(name));
             let is_last = matches!(stated, Some(TraitBody::Sourced(one)) if milliseconds(&one.time) == Some(*time));
             // Another row of the same customer can say the same.
@@ -224,18 +251,19 @@ impl Removals {
                 cleared.push(name.as_str());
             }
         }
+        if cleared.is_empty() && !removal.is_news() {
+            return Ok(None);
+        }
         let mut message = removal.message(&cleared);
         self.name.stamp(&mut message, self.run, &removal.mark);
         // The traits of a row that has another key now are no news.
         let kept = if listed.is_empty() || !removal.mark.gone {
-            removal.traits.len() - cleared.len()
+            removal.traits.iter().filter(|(name, _)| !cleared.contains(&name.as_str())).count()
         } else {
             0
         };
-        Ok((
-            Value::Object(message).to_string(),
-            Counts { cleared: cleared.len() as u64, kept: kept as u64 },
-        ))
+        let counts = Counts { cleared: cleared.len() as u64, kept: kept as u64 };
+        Ok(Some((Value::Object(message).to_string(), counts)))
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The messages come in no order, so each part keeps its latest statement.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
@@ -30,8 +30,8 @@ pub struct State {
 /// The statements of one row.
 #[derive(Default)]
 pub(super) struct StoredRow {
-    /// The time and the digest of the latest message that has sent the row.
-    sent: Option<(i64, String)>,
+    /// The latest message that has sent the row.
+    sent: Option<Arc<Sent>>,
     /// The time of the latest run that has missed it.
     gone: Option<i64>,
     pub(super) is_further: bool,
@@ -39,6 +39,13 @@ pub(super) struct StoredRow {
     /// The identifiers by which its customer gets a removal.
     pub(super) keys: Vec<String>,
     values: Vec<StoredValue>,
+}
+
+/// A message that has sent a row.
+struct Sent {
+    id: String,
+    time: i64,
+    digest: String,
 }
 
 /// The person of a row that has only addresses and a name.
@@ -53,10 +60,19 @@ pub(super) struct Resident {
 /// The latest statement of a trait or a consent.
 pub(super) struct StoredValue {
     pub(super) name: Arc<str>,
-    /// In milliseconds since 1970.
-    pub(super) time: i64,
-    /// `None` if the row no longer has it.
-    hash: Option<u64>,
+    /// The hash of the value, and its message.
+    stated: Option<(u64, Arc<Sent>)>,
+    /// The time of the latest run in which the row has lost it.
+    left: Option<i64>,
+    /// The time of the latest run that has cleared the trait.
+    cleared: Option<i64>,
+}
+
+impl StoredValue {
+    /// The time of the statement, in milliseconds since 1970.
+    pub(super) fn time(&self) -> Option<i64> {
+        self.stated.as_ref().map(|(_, sent)| sent.time)
+    }
 }
 
 impl State {
@@ -91,49 +107,90 @@ impl State {
         };
         let row = self.rows.entry(mark.row).or_default();
         row.is_further = mark.further;
-        let mut set = |row: &mut StoredRow, name: String, hash| {
-            let name = self.names.entry(name).or_insert_with_key(|name| name.as_str().into());
-            row.set(StoredValue { name: Arc::clone(name), time, hash });
+        let mut shared = |name: String| {
+            Arc::clone(self.names.entry(name).or_insert_with_key(|name| name.as_str().into()))
         };
         let Some(digest) = mark.digest else {
             row.gone = row.gone.max(mark.gone.then_some(time));
-            return mark.left.into_iter().for_each(|name| set(row, name, None));
+            for name in mark.left {
+                let value = row.value(shared(name));
+                value.left = value.left.max(Some(time));
+            }
+            for name in message.traits.keys() {
+                let value = row.value(shared(format!("{TRAIT}{name}")));
+                value.cleared = value.cleared.max(Some(time));
+            }
+            return;
         };
-        if row.sent.as_ref().is_none_or(|(latest, _)| *latest <= time) {
-            (row.sent, row.keys) = (Some((time, digest)), message.keys);
+        let sent = Arc::new(Sent { id: message.id, time, digest });
+        if row.sent.as_ref().is_none_or(|latest| latest.time <= time) {
+            row.sent = Some(Arc::clone(&sent));
+            row.keys = message.keys;
             row.resident = mark.person.map(|name| Resident { name, is_shared: mark.shared });
         }
         for (name, value) in &message.traits {
-            set(row, format!("{TRAIT}{name}"), Some(hash_of(value)));
+            row.state(shared(format!("{TRAIT}{name}")), value, &sent);
         }
         for (purpose, granted) in &message.consents {
-            set(row, format!("{CONSENT}{purpose}"), Some(hash_of(&Value::Bool(*granted))));
+            row.state(shared(format!("{CONSENT}{purpose}")), &Value::Bool(*granted), &sent);
         }
     }
 }
 
 impl StoredRow {
-    fn set(&mut self, new: StoredValue) {
-        match self.values.iter_mut().find(|old| old.name == new.name) {
-            Some(old) if old.time <= new.time => *old = new,
-            Some(_) => {}
-            None => self.values.push(new),
+    fn value(&mut self, name: Arc<str>) -> &mut StoredValue {
+        let place = self.values.iter().position(|known| known.name == name).unwrap_or_else(|| {
+            self.values.push(StoredValue { name, stated: None, left: None, cleared: None });
+            self.values.len() - 1
+        });
+        &mut self.values[place]
+    }
+
+    fn state(&mut self, name: Arc<str>, value: &Value, sent: &Arc<Sent>) {
+        let known = self.value(name);
+        if known.time() <= Some(sent.time) {
+            known.stated = Some((hash_of(value), Arc::clone(sent)));
         }
     }
 
     /// The digest, if the last run had the row.
     pub(super) fn digest(&self) -> Option<&str> {
-        let (time, digest) = self.sent.as_ref()?;
-        (Some(*time) > self.gone).then_some(digest)
+        let sent = self.sent.as_ref()?;
+        (Some(sent.time) > self.gone).then_some(sent.digest.as_str())
+    }
+
+    fn is_held(&self, value: &StoredValue) -> bool {
+        value.time() > self.gone.max(value.left)
     }
 
     /// The traits and consents that the row had in the last run.
     pub(super) fn values(&self) -> impl Iterator<Item = &StoredValue> {
-        self.values.iter().filter(|one| one.hash.is_some() && Some(one.time) > self.gone)
+        self.values.iter().filter(|one| self.is_held(one))
+    }
+
+    /// The values that the row has lost in earlier runs, and that none of them has cleared.
+    pub(super) fn uncleared(&self) -> impl Iterator<Item = &StoredValue> {
+        self.values.iter().filter(|one| !self.is_held(one) && one.time() > one.cleared)
     }
 
     pub(super) fn has(&self, name: &str, value: &Value) -> bool {
-        self.values().any(|one| *one.name == *name && one.hash == Some(hash_of(value)))
+        self.holder(name, value).is_some()
+    }
+
+    /// The message by which the row has this value.
+    fn holder(&self, name: &str, value: &Value) -> Option<&Sent> {
+        let (hash, sent) = self.values().find(|one| *one.name == *name)?.stated.as_ref()?;
+        (*hash == hash_of(value)).then_some(&**sent)
+    }
+
+    /// The ids of the messages that a row with this digest and these values states again. One with
+    /// another digest can have other identifiers, which an undo must be able to take back.
+    pub(super) fn restated(&self, digest: &str, values: &[(String, &Value)]) -> BTreeSet<String> {
+        let holders = values.iter().filter_map(|(name, value)| self.holder(name, value));
+        // The latest message stands for the row, unless the run sends a new one.
+        let is_unchanged = holders.clone().count() == values.len();
+        let all = holders.chain(self.sent.as_deref().filter(|_| is_unchanged));
+        all.filter(|sent| sent.digest == digest).map(|sent| sent.id.clone()).collect()
     }
 }
 

@@ -9,10 +9,18 @@ use super::*;
 use crate::Settings;
 use crate::guess_tests::open;
 
+/// The new messages of a run.
 fn run_after(earlier: &[Value], table: &str) -> Vec<Value> {
+    let mut all = all_after(earlier, table);
+    all.retain(|one| !one["context"][SNAPSHOT_MEMBER]["digest"].is_null());
+    all
+}
+
+fn all_after(earlier: &[Value], table: &str) -> Vec<Value> {
     let mut state = State::default();
     for (second, message) in earlier.iter().enumerate() {
         let mut body = SnapshotMessageBody::default();
+        body.id = message["messageId"].as_str().unwrap().to_owned();
         body.time = format!("2026-01-01T00:00:{second:02}.000Z");
         body.traits = serde_json::from_value(message["traits"].clone()).unwrap_or_default();
         let consents = message["context"]["consent"]["categoryPreferences"].clone();
@@ -34,6 +42,20 @@ fn the_mark_is_frozen() {
     assert_eq!(sent[0]["context"], json!({"importSnapshot": mark}));
     assert!(sent[0]["messageId"].as_str().unwrap().starts_with("line-17373ca1"));
     assert_eq!(sent[0].get("timestamp"), None);
+}
+
+#[test]
+fn a_run_repeats_the_id_of_a_message_that_still_holds() {
+    let table = |row: &str| format!("userId,traits.email,traits.plan\n7,{row}");
+    let first = run_after(&[], &table("a@b.example,gold"));
+    for (row, repeats) in
+        [("a@b.example,gold", true), ("a@b.example,silver", true), ("c@d.example,gold", false)]
+    {
+        let next = all_after(&first, &table(row));
+        let is_repeated = next[0]["traits"] == json!({"email": "a@b.example"})
+            && next[0]["messageId"] == first[0]["messageId"];
+        assert_eq!(is_repeated, repeats, "{row}");
+    }
 }
 
 #[test]

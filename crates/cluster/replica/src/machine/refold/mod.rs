@@ -33,7 +33,7 @@ use page::Page;
 pub(super) use anchor::add_late;
 pub(super) use annotations::{annotate, mark_annotation};
 pub(super) use hold::change_hold;
-pub(super) use revise::revise;
+pub(super) use revise::{change_mark, revise};
 pub(super) use revised::add_late_evidence;
 
 /// Applies the command.

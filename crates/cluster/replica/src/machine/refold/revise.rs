@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
-use acquaint_profile::{Day, Flags, IdentifierId, Timestamp, WorkspaceId};
+use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
 use acquaint_storage::row::{InteractionRow, SeenRow, StoredBytesRow, StrandRow};
 use acquaint_storage::{
@@ -80,7 +80,7 @@ fn is_empty_day(
     Ok(ahead.is_empty() && is_empty(&day(), batch)?)
 }
 
-/// Changes one interaction. Returns its earlier row, if it is stored.
+/// Changes one interaction. Returns its earlier row, if rollups and evidence have to follow.
 fn edit(
     workspace: WorkspaceId,
     Revision { anchor, time, row, edit }: Revision,
@@ -89,6 +89,10 @@ fn edit(
 ) -> Result<Option<InteractionRow>, Error> {
     let slot = Slot::of(&anchor);
     let key = Key::Interaction { slot, workspace, anchor, time, row };
+    if let Edit::Unmark(run) = edit {
+        change_mark(workspace, &key, |stored| stored.remove_import_run(run), batch)?;
+        return Ok(None);
+    }
     let Some((old, old_bytes)) = sized_row(&key, batch)? else { return Ok(None) };
     let mut new_bytes = 0;
     if let Edit::Replace(mut new) = edit {
@@ -124,6 +128,22 @@ fn edit(
     }
     count_bytes(workspace, old_bytes, new_bytes, batch)?;
     Ok(Some(old))
+}
+
+/// Changes the runs of an imported interaction, on which nothing else depends. `change` returns
+/// whether it has changed them.
+pub(crate) fn change_mark(
+    workspace: WorkspaceId,
+    key: &Key,
+    change: impl FnOnce(&mut Interaction) -> bool,
+    batch: &mut Batch<'_>,
+) -> Result<(), Error> {
+    let Some((mut row, old_bytes)) = sized_row(key, batch)? else { return Ok(()) };
+    if !change(&mut row.interaction) {
+        return Ok(());
+    }
+    let new_bytes = batch.put_measured(key, &row);
+    count_bytes(workspace, old_bytes, new_bytes, batch)
 }
 
 /// An interaction, with the size of its key and its row.

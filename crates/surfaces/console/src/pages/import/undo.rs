@@ -41,7 +41,7 @@ pub(super) fn confirm(viewer: &Viewer, fields: &Fields) -> Result<Response, Serv
     let content = html! {
         p {
             "Its customers, traits, orders and merges go, and so do the consents that it granted. "
-            "What was there before stays. Rows that a later import found already there go, too."
+            "What was there before stays. So does what a later import has stated too."
         }
         p { (REFUSALS_STAY) " A segment of the list stays, without these customers." }
         .actions { button.primary { "Undo the import" } }
@@ -57,19 +57,23 @@ pub(super) async fn step(
 ) -> Result<Response, ServiceError> {
     let run = form.required("run")?;
     let deleted: u64 = form.optional("deleted")?.unwrap_or_default();
+    let shared: u64 = form.optional("shared")?.unwrap_or_default();
     let request = ImportUndoRequest { dry_run: false, page: form.text("page") };
     let step = service.undo_import(run, &request).await?;
     let deleted = deleted.saturating_add(step.messages);
-    let title = match (&step.next, deleted) {
+    let shared = shared.saturating_add(step.shared);
+    let title = match (&step.next, deleted.max(shared)) {
         (Some(_), _) => "The undo is under way",
         (None, 0) => "Nothing of this import is stored here",
         (None, _) => "The import is undone",
     };
     let content = html! {
         p { (counted(deleted, "record")) " deleted. A row can have several." }
+        @if shared > 0 { p { (counted(shared, "record")) " kept for other imports." } }
         .actions {
             @if let Some(next) = &step.next {
-                (hidden("page", next)) (hidden("deleted", deleted)) (frame::continuation(Some(0)))
+                (hidden("page", next)) (hidden("deleted", deleted)) (hidden("shared", shared))
+                (frame::continuation(Some(0)))
             } @else {
                 a.button href=(address("/import/refusals", run)) { "Show the refusals that stay" }
                 a.button href=(Url::of("/import")) { "Import a list" }
