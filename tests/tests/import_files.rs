@@ -65,7 +65,6 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
         let printed: Vec<&str> = printed.iter().map(|flag| flag.as_str().unwrap()).collect();
         let again = import(&server, &file, &printed);
         assert_eq!([&again["accepted"], &again["further"]], [0, 0], "{file}");
-        assert!(!again["warnings"].to_string().contains("another value"), "{file}: {again}");
     }
     let (yes, no) = (json!({"email_marketing": true}), json!({"email_marketing": false}));
     let ada = json!({"email_marketing": true, "sms_marketing": false, "phone_marketing": false,
@@ -237,22 +236,6 @@ async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
     assert!(stopped.stdout.starts_with(b"other.csv is a table of contacts"));
     assert!(String::from_utf8_lossy(&stopped.stderr).contains("--map 'Customer ID=userId'"));
     assert_eq!(server.get("/v1/profiles/email:zoe@example.com").await.0, 404);
-}
-
-#[tokio::test]
-async fn a_value_that_returns_in_a_later_list_is_warned_of() {
-    let server = Server::start(&ServerOptions::default()).await;
-    let night = |status: &str| {
-        let rows =
-            format!("tom@example.com,Tom Vogt,active,2.0\nida@example.com,Ida Berg,{status},1");
-        import_text(&server, "night.csv", &format!("Email,Name,Membership,Level\n{rows}"))
-    };
-    for status in ["active", "active", "paused"] {
-        assert_eq!(night(status)["warnings"], Value::Null, "{status}");
-    }
-    let last = night("active");
-    let warning = last["warnings"][0].as_str().unwrap_or_default();
-    assert!(warning.starts_with("line 3 ") && warning.contains("`membership`;"), "{last}");
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ mod erasure;
 mod exceptions;
 mod faults;
 mod joined_tables;
+mod later_exports;
 mod long;
 mod others;
 mod retention;

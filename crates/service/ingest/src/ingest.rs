@@ -22,6 +22,7 @@ use futures::future::{BoxFuture, try_join_all};
 use crate::admission::{Admission, Permit};
 use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 use crate::batcher::gather::Gather;
+use crate::corrections::TableRow;
 use crate::metrics::Metrics;
 use crate::normalize::consents::Consents;
 use crate::normalize::fence::Standing;
@@ -55,6 +56,8 @@ pub(crate) struct NormalizedRequest {
     pub(crate) addresses: Vec<IdentifierId>,
     /// The messages that count only if an erased person has returned.
     pub(crate) undated: Undated,
+    /// The rows of an import that an earlier export of their table can contradict.
+    pub(crate) table_rows: Vec<TableRow>,
 }
 
 /// An applied entry.
@@ -145,7 +148,11 @@ impl Ingest {
     ) -> Result<Report, Error> {
         let is_import = options.import_run.is_some() && !caller.is_public();
         let origin = if is_import { Origin::Import } else { Origin::Api };
-        self.ingest_from(origin, caller, messages, options).await
+        let (mut report, rows) = self.ingest_from(origin, caller, messages, options).await?;
+        if !rows.is_empty() {
+            Box::pin(self.correct_earlier_exports(caller, rows, options, &mut report)).await?;
+        }
+        Ok(report)
     }
 
     /// Ingests the messages of a connector, whose vendor ids are identifiers.
@@ -155,16 +162,18 @@ impl Ingest {
         messages: Vec<Result<Message, Rejection>>,
         options: &IngestOptions,
     ) -> Result<Report, Error> {
-        self.ingest_from(Origin::Connector, caller, Box::new(messages.into_iter()), options).await
+        let messages: Messages = Box::new(messages.into_iter());
+        Ok(self.ingest_from(Origin::Connector, caller, messages, options).await?.0)
     }
 
-    async fn ingest_from(
+    /// Stores messages. Returns their report, and those that are rows of an imported table.
+    pub(crate) async fn ingest_from(
         &self,
         origin: Origin,
         caller: &Caller,
         messages: Messages,
         options: &IngestOptions,
-    ) -> Result<Report, Error> {
+    ) -> Result<(Report, Vec<TableRow>), Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         let mut permit = self.admission.admit(caller, &workspace, messages.len(), options).await?;
         let source = options.source.as_deref().unwrap_or(&caller.source);
@@ -188,6 +197,7 @@ impl Ingest {
         if !request.undated.is_empty() {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }
+        let table_rows = std::mem::take(&mut request.table_rows);
         let opt_outs = std::mem::take(&mut request.opt_outs);
         let addresses = std::mem::take(&mut request.addresses);
         let (mut report, links) = if normalizer.may_restore && request.has_recorded {
@@ -203,7 +213,7 @@ impl Ingest {
             Box::pin(self.copy_opt_outs(caller, &normalizer, owed, &mut permit, &mut report))
                 .await?;
         }
-        Ok(report)
+        Ok((report, table_rows))
     }
 
     fn has_email_in_properties(&self, workspace: &str) -> bool {
@@ -413,6 +423,8 @@ fn normalize(
     }
     let consents = Consents::of(&message, &normalizer.workspace.story.aliases);
     let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
+    let is_row = normalizer.import_run.is_some() && TableRow::can_be(&message);
+    let row = is_row.then(|| message.clone());
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {
@@ -437,6 +449,8 @@ fn normalize(
                 Standing::Removed => return Verdict { verdict: VerdictKind::Duplicate, ..verdict },
                 Standing::NeedsReturn(identifiers) => request.undated.push((index, identifiers)),
             }
+            let row = row.and_then(|row| TableRow::of(index, row, &normalized.message));
+            request.table_rows.extend(row);
             entries.push(index, normalized.message);
             verdict
         }

@@ -20,6 +20,7 @@ mod accepted;
 mod admission;
 mod annotations;
 mod batcher;
+mod corrections;
 mod error;
 pub mod expiry;
 mod firsts;

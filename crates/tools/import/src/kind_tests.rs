@@ -41,8 +41,8 @@ fn the_status_of_a_subscription_outranks_its_end_and_changes_no_id() {
     let [running, cancelled] =
         ["Active", "Cancelled"].map(|one| messages(answered(&table(one), &[])));
     assert_eq!(
-        (&running[0], &cancelled[1]["event"]),
-        (&cancelled[0], &json!("Subscription Cancelled"))
+        (&running[0]["messageId"], &cancelled[1]["event"]),
+        (&cancelled[0]["messageId"], &json!("Subscription Cancelled"))
     );
     assert_eq!(effect(&table("zak"), &["zak=paused"])["events"]["Subscription Paused"], 1);
     let churn = "sub_id,customer_id,start_date,churned\n1,7,2025-01-05,yes\n2,8,2025-01-06,no";

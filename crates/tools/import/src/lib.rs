@@ -73,7 +73,7 @@ pub mod upload;
 mod values;
 mod warnings;
 
-pub use effect::{Comparison, Consents, Customers, Effect, LostValues, Totals};
+pub use effect::{Comparison, Consents, Customers, Effect, Totals};
 pub use error::Error;
 pub use file::File;
 pub use mapping::{Assignment, Formats, Kind};

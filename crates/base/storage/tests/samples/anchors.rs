@@ -151,7 +151,13 @@ pub(crate) fn commands() -> Vec<(&'static str, AnchorsCommand)> {
     };
     let batch = IngestBatch { workspace, messages: vec![message(Causes::LIVE)] };
     let statements = RevokeStatements { workspace, scope: scope(), fact: FACT, revoked: true };
-    let edits = [Edit::Erase, Edit::Expire, Edit::Replace(Box::new(stored())), Edit::Withdraw, Edit::Unmark(7)];
+    let edits = [
+        Edit::Erase,
+        Edit::Expire,
+        Edit::Replace(Box::new(stored())),
+        Edit::Withdraw,
+        Edit::Unmark(7),
+    ];
     let revisions = edits.map(|edit| Revision { anchor: ANCHOR, time: TIME, row: ROW, edit });
     let revise = Revise { workspace, revisions: revisions.into(), retracted: vec![PLACE] };
     let slot = Slot::of(&ANCHOR);

@@ -170,7 +170,7 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
     let of_removals = summary.removed.as_ref().map(Removed::warnings).unwrap_or_default();
-    for warning in summary.lost.warnings().into_iter().chain(of_removals) {
+    for warning in of_removals {
         eprintln!("warning: {}", printable(&warning));
         summary.warnings.push(warning);
     }

@@ -81,9 +81,11 @@ impl Search {
         run: ImportRun,
         mut visit: impl FnMut(&Key, &InteractionRow) -> Result<ControlFlow<()>, Error>,
     ) -> Result<(), Error> {
-        self.advance(context, |key, row| match row.interaction.import_runs().contains(&run.number()) {
-            true => Ok((1, visit(key, row)?)),
-            false => Ok((0, ControlFlow::Continue(()))),
+        self.advance(context, |key, row| {
+            match row.interaction.import_runs().contains(&run.number()) {
+                true => Ok((1, visit(key, row)?)),
+                false => Ok((0, ControlFlow::Continue(()))),
+            }
         })
     }
 

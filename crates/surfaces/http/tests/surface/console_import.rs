@@ -140,13 +140,15 @@ async fn one_form_answers_for_all_values_of_a_status() {
 }
 
 #[tokio::test]
-async fn a_value_that_is_lost_as_a_duplicate_is_named() {
+async fn a_value_that_returns_in_a_later_upload_holds() {
     let surface = Surface::open().await;
-    for (plan, is_lost) in [("active", false), ("paused", false), ("active", true)] {
+    for plan in ["active", "paused", "active"] {
         let file = format!("email,membership\nada@shop.example,{plan}\n");
         let start = started(&surface, &file).await;
         let end = surface.send(request(OWN, form(&start.text, &file, "continue"))).await;
-        assert_eq!(end.text.contains("now has another value"), is_lost, "{end:?}");
+        assert_eq!(progress(&end)["accepted"], 1, "{end:?}");
+        let ada = surface.ask("GET /v1/profiles/email:ada@shop.example", TOKEN, "").await;
+        assert!(ada.text.contains(&format!(r#""membership":"{plan}""#)), "{ada:?}");
     }
 }
 

@@ -15,7 +15,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::messages::{identifier, identifiers};
-use crate::values::cells::NAMESPACES;
+use crate::values::cells::{self, NAMESPACES};
 
 /// The customers that are counted.
 const CUSTOMERS_MAX: usize = 100_000;
@@ -111,6 +111,7 @@ impl People {
         is_line: bool,
     ) {
         let traits = message["traits"].as_object().into_iter().flatten();
+        let traits = traits.filter(|(_, value)| !cells::is_blank(value));
         let consents = decisions.iter().map(|(purpose, granted)| consent(purpose, *granted));
         let facts = traits.map(|(name, value)| fact(name, value)).chain(consents).collect();
         let has_events = message["type"] != "identify" && message["event"] != "Consent Updated";

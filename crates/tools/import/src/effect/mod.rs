@@ -1,9 +1,7 @@
-//! The effect of a file on a workspace, computed before anything is sent, and the values that its
-//! duplicates have lost.
+//! The effect of a file on a workspace, computed before anything is sent.
 
 mod check;
 mod customers;
-mod lost_values;
 mod money;
 mod purposes;
 mod targets;
@@ -17,7 +15,6 @@ use serde_json::Value;
 
 use self::customers::People;
 pub use self::customers::{Comparison, Customers};
-pub use self::lost_values::LostValues;
 use self::money::OrderTally;
 pub use self::money::Totals;
 use crate::error::Error;

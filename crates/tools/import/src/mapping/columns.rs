@@ -45,7 +45,7 @@ impl Columns {
     }
 
     /// The filled cells of the mapped columns, with their indexes.
-    fn cells<'a>(
+    pub(super) fn cells<'a>(
         &'a self,
         record: &'a StringRecord,
     ) -> impl Iterator<Item = (usize, &'a Target, &'a str)> {

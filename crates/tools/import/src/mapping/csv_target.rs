@@ -186,7 +186,7 @@ impl Target {
         }
     }
 
-    fn is_user_id(&self) -> bool {
+    pub(super) fn is_user_id(&self) -> bool {
         match &self.destination {
             Destination::Path(path) => path == &["userId"],
             Destination::Identifier(namespace) => namespace == "user_id",

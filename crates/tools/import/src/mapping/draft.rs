@@ -5,6 +5,9 @@ use serde_json::{Map, Value, json};
 /// The traits by which a further message reaches the customer of its row.
 const PERSON: [&str; 5] = ["email", "phone", "firstName", "lastName", "name"];
 
+/// The property that names the system of a row's ids.
+const ID_SYSTEM: &str = "id_system";
+
 /// The members of a message.
 pub(crate) type Members = Map<String, Value>;
 
@@ -30,7 +33,12 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// Adds an event of the same customer.
-    pub(crate) fn add_event(&mut self, event: &str, time: Option<&Value>, properties: Value) {
+    pub(crate) fn add_event(&mut self, event: &str, time: Option<&Value>, mut properties: Value) {
+        // The step is about a thing of the same system as its row.
+        let system = self.message.get("properties").and_then(|all| all.get(ID_SYSTEM));
+        if let Some(system) = system {
+            properties[ID_SYSTEM] = system.clone();
+        }
         let mut further = self.customer();
         let own = [("type", json!("track")), ("event", json!(event)), ("properties", properties)];
         let own = own.into_iter().chain(time.map(|time| ("timestamp", time.clone())));

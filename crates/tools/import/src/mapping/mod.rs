@@ -12,6 +12,7 @@ mod item_sum;
 mod kind;
 mod layouts;
 pub(crate) mod orders;
+pub(crate) mod row_state;
 pub(crate) mod steps;
 pub(crate) mod vendor_ids;
 mod words;

@@ -20,7 +20,7 @@ pub(crate) const REFUND_EVENT: &str = "Order Refunded";
 /// The part of a message that its products can take.
 const PRODUCTS_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4 * 3;
 /// The properties from which a node takes the amount of an order.
-const AMOUNTS: [&str; 4] = ["revenue", "total", "value", "amount"];
+pub(super) const AMOUNTS: [&str; 4] = ["revenue", "total", "value", "amount"];
 /// The members in which the rows of an order must agree.
 const DECISIVE: [&str; 6] = ["userId", "email", "revenue", "currency", "status", "refunded"];
 /// The times of a parcel, each with its event.
@@ -224,7 +224,7 @@ fn add_steps_of_purchase(
         }
     }
     if is_refunded {
-        // A file has the sum of all refunds. By its id, that of a later file is not added to it.
+        // A file has the sum of all refunds. By its id, that of a later file takes its place.
         let refund = match refunded.filter(|amount| total.is_none_or(|total| *amount < total)) {
             Some(amount) => json!({"order_id": id, "refund_id": "part", "refund_amount": amount}),
             None => json!({"order_id": id, "refund_id": "whole"}),

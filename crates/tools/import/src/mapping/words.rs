@@ -79,6 +79,8 @@ impl Words {
 #[derive(Deserialize)]
 pub(crate) struct Tickets {
     pub(crate) open: List,
+    /// Those of the open ones in which the customer has to answer.
+    pub(crate) waiting: List,
     pub(crate) solved: List,
 }
 

@@ -12,7 +12,7 @@ use super::entry::{Entry, Reject};
 use super::float_ids;
 use super::message_id::MessageIds;
 use crate::mapping::steps::tickets;
-use crate::mapping::{Draft, Members, vendor_ids};
+use crate::mapping::{Draft, Members, row_state, vendor_ids};
 
 /// The remarks on one line that are reported.
 const REMARKS_MAX: usize = 10;
@@ -31,7 +31,9 @@ impl Entries {
     /// Finishes the messages of a line. `content` is the text that its id is derived from.
     pub(crate) fn add(&mut self, line: u64, draft: Draft, content: &str) -> io::Result<()> {
         let Draft { mut message, further, mut remarks, vendor_id, has_cells, .. } = draft;
+        let state = row_state::take(&mut message);
         self.message_ids.ensure(&mut message, content)?;
+        row_state::add(&mut message, state);
         if has_cells {
             self.mend_ids(&mut message);
         }
@@ -53,8 +55,10 @@ impl Entries {
         remarks.truncate(REMARKS_MAX);
         self.ready.push_back(Ok(Entry { remarks, ..Entry::new(line, json) }));
         for mut event in further {
+            let state = row_state::take(&mut event);
             let content = tickets::content_of(&event)?;
             self.message_ids.ensure(&mut event, &content)?;
+            row_state::add(&mut event, state);
             if has_cells {
                 self.mend_ids(&mut event);
             }

@@ -92,7 +92,7 @@ impl Lines {
 
     /// Whether the whole input is read before the first message.
     pub(crate) fn reads_ahead(&self) -> bool {
-        matches!(&self.reader, Reader::Table(table) if table.columns.is_orders)
+        matches!(&self.reader, Reader::Table(table) if table.has_groups())
             || matches!(self.reader, Reader::Mail(_))
     }
 

@@ -2,15 +2,16 @@
 
 use std::io;
 
+use acquaint_api::imports::Aspect;
 use acquaint_api::tracking::RejectReason;
 
 use super::entries::Entries;
 use super::entry::Reject;
 use crate::error::Error;
 use crate::mapping::vendor_ids::VendorColumn;
-use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, steps};
+use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, row_state, steps};
 use crate::tables::kept_rows::KeptRows;
-use crate::tables::{OrderRows, Table};
+use crate::tables::{GroupedRows, Table};
 use crate::text::Row;
 use crate::warnings::excerpt;
 
@@ -19,7 +20,9 @@ pub(crate) struct TableLines {
     table: Table,
     pub(crate) columns: Columns,
     vendor: Option<VendorColumn>,
-    orders: Option<OrderRows>,
+    /// The parts of a row's state for which the table has columns.
+    aspects: Vec<Aspect>,
+    groups: Option<GroupedRows>,
     kept: Option<KeptRows>,
 }
 
@@ -40,21 +43,27 @@ impl TableLines {
         })?;
         columns.keeps_spaces = table.is_members;
         let vendor = VendorColumn::of(&columns);
-        Ok(Self { table, columns, vendor, orders: None, kept: None })
+        let aspects = row_state::aspects(&columns);
+        Ok(Self { table, columns, vendor, aspects, groups: None, kept: None })
+    }
+
+    /// Whether the rows of one order, ticket or subscription are read together.
+    pub(crate) fn has_groups(&self) -> bool {
+        self.columns.is_orders || !self.aspects.is_empty()
     }
 
     pub(crate) fn keep_rows(&mut self) -> KeptRows {
         self.kept.insert(KeptRows::new(&self.table.header, self.table.delimiter())).clone()
     }
 
-    /// The next row, or the rows of the next order, without the skipped ones; none at the end.
+    /// The next row, or the rows of the next group, without the skipped ones; none at the end.
     fn next_rows(&mut self) -> io::Result<Vec<Row>> {
-        if self.orders.is_none() && self.columns.is_orders {
-            self.orders = Some(OrderRows::new(&mut self.table, &self.columns)?);
+        if self.groups.is_none() && self.has_groups() {
+            self.groups = Some(GroupedRows::new(&mut self.table, &self.columns)?);
         }
         loop {
-            let mut rows = match &mut self.orders {
-                Some(orders) => orders.next()?,
+            let mut rows = match &mut self.groups {
+                Some(groups) => groups.next()?,
                 None => self.table.next()?.into_iter().collect(),
             };
             let is_end = rows.is_empty();
@@ -67,16 +76,30 @@ impl TableLines {
         }
     }
 
-    /// Adds the messages of the next row or order, if there is one.
+    /// Adds the messages of the next row or group, if there is one.
     pub(crate) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
         let rows = self.next_rows()?;
+        if self.columns.is_orders || rows.len() == 1 {
+            return self.add_line(rows, true, entries);
+        }
+        // Several rows about one thing are its history, and none of them is its present state.
+        rows.into_iter().try_for_each(|row| self.add_line(vec![row], false, entries))
+    }
+
+    /// Adds the messages of a row, or of the rows of an order.
+    fn add_line(&self, rows: Vec<Row>, is_present: bool, entries: &mut Entries) -> io::Result<()> {
         let Some(line) = rows.first().map(|row| row.line) else { return Ok(()) };
         match self.draft(&rows) {
-            Ok(draft) => {
+            Ok(mut draft) => {
                 // Derived from the message, so that columns without a target and their order do
                 // not matter.
                 let content =
                     serde_json::to_string(draft.stands_for.as_ref().unwrap_or(&draft.message))?;
+                if is_present && !self.aspects.is_empty() {
+                    let mut cells = rows.iter().flat_map(|row| &row.cells);
+                    let updated = cells.find_map(|cells| self.columns.updated(cells));
+                    row_state::mark(&mut draft, &self.aspects, updated);
+                }
                 let is_warned = entries.float_id.is_some();
                 entries.add(line, draft, &content)?;
                 if let Some(id) = entries.float_id.as_ref().filter(|_| !is_warned) {

@@ -15,6 +15,7 @@ use crate::error::Error;
 use crate::mapping::Members;
 use crate::messages::{ADDRESSES, Entry, Item, Reject, identifiers};
 use crate::proposal::Question;
+use crate::values::cells::is_blank;
 
 /// The rows from which a trait that all have lost is a missing column, and no chance.
 const COLUMN_ROWS_MIN: u64 = 10;
@@ -267,6 +268,10 @@ fn remove_values(message: &mut Members) {
 /// The message of a row as a run sends it, and its digest.
 fn with_digest(entry: &Entry) -> Result<(Members, String), Error> {
     let mut message = parsed(entry)?;
+    // A blank trait of JSON is an empty cell. Sent as it is, it would clear nothing.
+    if let Some(Value::Object(traits)) = message.get_mut("traits").filter(|_| !entry.is_further) {
+        traits.retain(|_, value| !is_blank(value));
+    }
     let time = if is_dated(&message) { None } else { remove_time_and_id(&mut message) };
     // A refusal with another time can be a new one.
     let is_refusing =

@@ -53,16 +53,6 @@ pub(crate) struct Answered {
     pub(crate) retries: u64,
 }
 
-impl Answered {
-    /// The lines that the node had before this batch was first sent.
-    pub(crate) fn duplicates(&self) -> Vec<&Entry> {
-        let answer = self.report.iter().filter(|_| self.retries == 0);
-        let judged = self.batch.entries.iter().zip(answer.flat_map(|one| &one.verdicts));
-        let duplicates = judged.filter(|(_, verdict)| verdict.verdict == VerdictKind::Duplicate);
-        duplicates.map(|(entry, _)| entry).collect()
-    }
-}
-
 /// The record of the lines with a reject or a note.
 pub(crate) trait Outcomes {
     /// Records a rejected line.
@@ -100,7 +90,6 @@ pub async fn load(
         count(&answered, &mut summary, &mut rejects)?;
         rejects.flush()?;
         advance(summary.lines() - before);
-        summary.lost.compare(client, answered.duplicates()).await;
     }
     reading.finish().await?;
     summary.seconds = begun.elapsed().as_secs_f64();
@@ -166,6 +155,10 @@ pub(crate) fn count(
             }
             continue;
         }
+        // The node has a further message already, and has reported its notes then.
+        if entry.is_further && verdict.verdict == VerdictKind::Duplicate {
+            continue;
+        }
         let verdict = &*with_remarks(verdict, entry);
         // A further message has the identifiers of its line, which reports them.
         if entry.is_further
@@ -181,7 +174,7 @@ pub(crate) fn count(
         }
         if verdict.verdict != VerdictKind::Rejected {
             if entry.is_further {
-                summary.further += u64::from(verdict.verdict == VerdictKind::Accepted);
+                summary.further += 1;
                 continue;
             }
             rejects.release(entry.line);

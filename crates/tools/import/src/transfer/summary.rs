@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::Note;
 
-use crate::effect::LostValues;
 use crate::mapping::Kind;
 use crate::messages::Restored;
 use crate::snapshot::{Changes, Removed};
@@ -58,9 +57,6 @@ pub struct Summary {
     /// The warnings about skipped lines and assumptions.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
-    /// The duplicates that would have changed a profile.
-    #[serde(skip)]
-    pub lost: LostValues,
     /// The kind of table that `--auto` has found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<Kind>,

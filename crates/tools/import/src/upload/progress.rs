@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::wording::{of_note, of_reason, of_reject};
 use crate::snapshot::Removed;
 use crate::transfer::Outcomes;
-use crate::{LostValues, Reject, Summary};
+use crate::{Reject, Summary};
 
 /// The different explanations that are kept. Further rejects have only their reason.
 const CAUSES_MAX: usize = 500;
@@ -42,9 +42,6 @@ pub struct Progress {
     /// The rejected rows by their cause.
     pub causes: Vec<Cause>,
     notes: BTreeMap<Note, Noted>,
-    /// The duplicates that would have changed a profile.
-    #[serde(default)]
-    pub lost: LostValues,
     /// The memberships of the last batch, if its step has ended before they were stored.
     pub(super) memberships: Vec<String>,
     /// The last line of a snapshot that is done.

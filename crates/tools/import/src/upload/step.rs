@@ -149,7 +149,6 @@ impl Upload {
             }
             let answered = step.send(batch, retries, progress).await?;
             progress.memberships = self.memberships(&answered);
-            progress.lost.compare(service, answered.duplicates()).await;
             step.store_memberships(progress).await?;
         }
         (progress.is_complete, progress.is_uncertain) = (is_last, false);

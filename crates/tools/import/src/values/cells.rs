@@ -89,3 +89,8 @@ pub(crate) fn identifiers(namespace: &str, text: &str) -> Vec<String> {
     let values = parts.iter().flat_map(|part| Identifier::values(spec, part));
     values.map(|value| value.trim().to_owned()).collect()
 }
+
+/// Whether a node takes the value of a trait for an unused field, which states nothing.
+pub(crate) fn is_blank(value: &serde_json::Value) -> bool {
+    acquaint_profile::Value::from_json(value.clone()).is_ok_and(|one| one.is_empty_field())
+}

@@ -133,7 +133,7 @@ fn outcome(progress: &Progress) -> Markup {
         @for (note, count, line) in progress.notes() {
             p.notice { (sentence(note)) " " (counted(count, "time")) ", first in line " (line) "." }
         }
-        @for warning in progress.lost.warnings().into_iter().chain(of_removals) { p.notice.warn { (sentence(&warning)) } }
+        @for warning in of_removals { p.notice.warn { (sentence(&warning)) } }
         @if progress.unmarked > 0 {
             p.notice.warn { "Some rows cannot be undone, because the key is public." }
         }

@@ -1,7 +1,7 @@
 //! The end of a subscription, from the row that starts it.
 //!
 //! - The status is newer than the dates beside it: a running subscription has the end of its term.
-//! - The start has neither status nor end, so a later file adds the end and nothing else.
+//! - The start has neither status nor end, so a later file does not repeat it.
 
 use jiff::{SignedDuration, Timestamp};
 use serde::Deserialize;

@@ -6,7 +6,9 @@
 //! - A ticket that is solved at an unknown time has no opening, so that it has no durations.
 //! - The solution of a ticket without a reply says that its first response is unknown. A node would
 //!   take the solution for it.
+//! - A ticket that waits for its customer has been answered, also if the row does not say when.
 
+use acquaint_api::imports::RowState;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
@@ -71,6 +73,12 @@ pub(super) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
     let end = solved.or(computed.as_ref()).or(updated).or(replied);
     if opened.is_some() && replied.is_some() {
         ticket.add_event("Ticket Replied", replied, json!({"ticket_id": id}));
+    }
+    if steps["status"].as_str().is_some_and(|status| WORDS.tickets.waiting.has(status)) {
+        // An opening without a time counts at its receipt, and so does this step then.
+        let since = [replied, updated].into_iter().flatten().max_by_key(|time| instant(time));
+        let status = json!({"ticket_id": id, "status": RowState::WAITING});
+        ticket.add_event("Ticket Updated", since.filter(|_| opened.is_some()), status);
     }
     if is_solved && opened.is_some() {
         ticket.add_event(SOLVED, end, json!({"ticket_id": id}));

@@ -1,7 +1,8 @@
-//! The rows of a table by order, wherever they are in the file, in constant memory.
+//! The rows of a table by order, ticket or subscription, wherever they are in the file, in constant
+//! memory.
 //!
 //! The first pass copies the rows to a temporary file, each with the place of the previous row of
-//! its order. The second pass follows this chain from each row that is the last of its order.
+//! its group. The second pass follows this chain from each row that is the last of its group.
 
 use std::io::{self, BufRead, BufReader, BufWriter, Seek, Write};
 
@@ -14,13 +15,13 @@ use crate::disk_map::{DiskMap, of_spool, spool};
 use crate::mapping::Columns;
 use crate::text::Row;
 
-/// The limit of the rows of one order in the temporary file.
-const ORDER_BYTES_MAX: u64 = 16 << 20;
+/// The limit of the rows of one group in the temporary file.
+const GROUP_BYTES_MAX: u64 = 16 << 20;
 
 /// A row in the temporary file. Places count from 1, and 0 is none.
 #[derive(Serialize, Deserialize)]
 struct Stored {
-    order: String,
+    group: String,
     previous: u64,
     line: u64,
     content: String,
@@ -28,9 +29,9 @@ struct Stored {
 }
 
 /// The rows after the first pass.
-pub(crate) struct OrderRows {
+pub(crate) struct GroupedRows {
     file: BufReader<SpooledTempFile>,
-    /// The place of the last row of each order.
+    /// The place of the last row of each group.
     last: DiskMap,
     /// The place of the reader.
     place: u64,
@@ -39,21 +40,26 @@ pub(crate) struct OrderRows {
     end: u64,
 }
 
-impl OrderRows {
+impl GroupedRows {
     /// Reads the whole table.
     pub(crate) fn new(table: &mut Table, columns: &Columns) -> io::Result<Self> {
         let (mut file, mut last) = (BufWriter::new(spool()), DiskMap::default());
-        let (mut order, mut end) = (String::new(), 1);
+        let mut group = String::new();
+        let mut end = 1;
         while let Some(Row { line, content, cells }) = table.next()? {
-            match cells.as_ref().ok().and_then(|cells| columns.group(cells)) {
-                Some(group) => order = group,
+            let named = cells.as_ref().ok().and_then(|cells| match columns.is_orders {
+                true => columns.group(cells),
+                false => columns.thing(cells),
+            });
+            match named {
+                Some(named) => group = named,
                 None if cells.as_ref().is_ok_and(|cells| columns.is_only_item(cells)) => {}
-                None => order = format!("line {line}"),
+                None => group = format!("line {line}"),
             }
-            let previous = last.update(&order, |_| end)?;
+            let previous = last.update(&group, |_| end)?;
             let cells = cells.map(|cells| cells.iter().map(str::to_owned).collect());
             let mut bytes = serde_json::to_vec(&Stored {
-                order: order.clone(),
+                group: group.clone(),
                 previous,
                 line,
                 content,
@@ -67,13 +73,13 @@ impl OrderRows {
         Ok(Self { file: BufReader::new(file.into_inner()?), last, place: 1, next: 1, end })
     }
 
-    /// The rows of the next order; none at the end.
+    /// The rows of the next group; none at the end.
     pub(crate) fn next(&mut self) -> io::Result<Vec<Row>> {
         while self.next < self.end {
             let place = self.next;
             let stored = self.read(place)?;
             self.next = self.place;
-            if self.last.update(&stored.order, |last| last)? == place {
+            if self.last.update(&stored.group, |last| last)? == place {
                 return self.chain(stored);
             }
         }
@@ -83,7 +89,7 @@ impl OrderRows {
     fn chain(&mut self, mut stored: Stored) -> io::Result<Vec<Row>> {
         let (mut rows, mut bytes) = (Vec::new(), 0);
         loop {
-            let Stored { order, previous, line, content, cells } = stored;
+            let Stored { group, previous, line, content, cells } = stored;
             rows.push(Row { line, content, cells: cells.map(Into::into) });
             if previous == 0 {
                 rows.reverse();
@@ -91,9 +97,9 @@ impl OrderRows {
             }
             stored = self.read(previous)?;
             bytes += self.place - previous;
-            if bytes > ORDER_BYTES_MAX {
+            if bytes > GROUP_BYTES_MAX {
                 return Err(io::Error::other(format!(
-                    "{order} exceeds limit {ORDER_BYTES_MAX} bytes; is properties.order_id the right column?"
+                    "{group} exceeds limit {GROUP_BYTES_MAX} bytes; is its id in the right column?"
                 )));
             }
         }
