@@ -12,61 +12,14 @@
 //!
 //! The result depends on the set of messages alone, and a public key changes no series of a server.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::{Deserialize, Serialize};
-
 use crate::Timestamp;
-use crate::reading::Reading;
+use crate::reading::System;
 use crate::rollup::Sender;
 
-/// The property by which a server names the system of the ids in a message.
-const ID_SYSTEM: &str = "id_system";
-/// The length from which an id is taken as unique in all systems.
-const UNIQUE_ID_CHARS_MIN: usize = 16;
 /// The number of a system's earliest beginnings under one id that are compared.
 const BEGINNINGS_MAX: usize = 8;
-
-/// What a message says about the system of its ids.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum System {
-    /// It comes through a key or a token, which can repeat the ids of any system.
-    #[default]
-    Source,
-    /// It comes through a connector, which speaks for one account at a vendor.
-    Connector,
-    /// It names its system.
-    Named(String),
-}
-
-impl System {
-    pub(crate) fn of(reading: &Reading<'_>) -> Self {
-        if reading.is_public() {
-            return Self::Source;
-        }
-        if let Some(name) = reading.id(&[ID_SYSTEM]) {
-            return Self::Named(name.into_owned());
-        }
-        // A connector begins each message id with its name.
-        let interaction = reading.interaction;
-        let rest = interaction.message_id.as_str().strip_prefix(interaction.source.as_str());
-        if rest.is_some_and(|rest| rest.starts_with(':')) { Self::Connector } else { Self::Source }
-    }
-}
-
-impl<'a> Reading<'a> {
-    /// The name of the system of its ids: the one that a server names, or else its source.
-    pub fn system(&self) -> Cow<'a, str> {
-        let named = self.id(&[ID_SYSTEM]).filter(|_| !self.is_public());
-        named.unwrap_or_else(|| self.interaction.source.as_str().into())
-    }
-}
-
-/// Whether an id is too long for two systems to give it out. Two help desks both have a ticket 7.
-pub fn is_unique(id: &str) -> bool {
-    id.chars().count() >= UNIQUE_ID_CHARS_MIN
-}
 
 /// How well two beginnings under one id agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::Timestamp;
-use acquaint_profile::reading::{ContactStep, MatterKind, MatterStep, Role};
+use acquaint_profile::reading::{ContactStep, MatterKind, MatterStep, Role, is_unique};
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::system::{Likeness, Mention, is_unique, series};
+use acquaint_profile::system::{Likeness, Mention, series};
 
 use crate::Report;
 

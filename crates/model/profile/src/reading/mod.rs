@@ -20,6 +20,7 @@ mod removal;
 mod role;
 mod side;
 mod subscription;
+mod system;
 mod text;
 mod thing;
 mod visit;
@@ -39,6 +40,7 @@ pub use role::{
 };
 pub use side::{SIDES, Side};
 pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
+pub use system::{System, is_unique};
 pub use text::readable;
 pub use thing::{Fingerprint, ThingEntry, Tie, is_name_of_thing};
 

@@ -4,8 +4,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::payment::INVOICE_IDS;
-use super::{OrderStep, Reading, Role, id_of};
-use crate::system::is_unique;
+use super::{OrderStep, Reading, Role, id_of, is_unique};
 use crate::value::Amount;
 use crate::{Currency, Money, Sequence, Timestamp, Value};
 

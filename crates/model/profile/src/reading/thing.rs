@@ -16,9 +16,9 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::{
     CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, ORDER_IDS, OrderStep, Reading, Role,
-    Side, WORDS,
+    Side, WORDS, is_unique,
 };
-use crate::{Identifier, IdentifierId, Interaction, Trust, Value, digest, system};
+use crate::{Identifier, IdentifierId, Interaction, Trust, Value, digest};
 
 /// The start of the id that a connector gives a placement if its shop can move the order to another
 /// customer. It follows the name of the connector.
@@ -92,7 +92,7 @@ impl Kind {
     /// The name of the thing with this id. Unlike a customer's vendor id, it has no colon.
     fn name(self, system: &str, id: &str) -> String {
         let escaped = |text: &str| text.replace('%', "%25").replace('/', "%2F").replace(':', "%3A");
-        let name = match system::is_unique(id) {
+        let name = match is_unique(id) {
             true => format!("{}/{}", self.as_str(), escaped(id)),
             false => format!("{}/{}/{}", self.as_str(), escaped(system), escaped(id)),
         };

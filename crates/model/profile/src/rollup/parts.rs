@@ -15,8 +15,7 @@ use super::{
     CURRENCIES_MAX, EVENTS_MAX, GROUPS_MAX, Latest, ORDER_ENTRIES_MAX, OrderBook, Origin,
     PREFERENCES_MAX, Precedence, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
 };
-use crate::reading::OrderStep;
-use crate::system::System;
+use crate::reading::{OrderStep, System};
 use crate::{Currency, Money, Monoid, Sequence, Thousandths, Timestamp, Value};
 
 /// A choice among the large parts of a rollup. The small ones, such as consents, are always read.

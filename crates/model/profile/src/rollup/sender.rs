@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::reading::Reading;
-use crate::system::System;
+use crate::reading::{Reading, System};
 
 /// The origin of a message. Servers come first.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

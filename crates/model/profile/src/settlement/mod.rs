@@ -16,9 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use orders::OrderMessage;
 pub use renewals::Doubt;
 
-use crate::reading::{OrderEntry, OrderStep};
+use crate::reading::{OrderEntry, OrderStep, System};
 use crate::rollup::{Purchases, Sender};
-use crate::system::System;
 use crate::{Currency, Money, Monoid, Orders, Sequence, Timestamp};
 
 const DAY_MS: i64 = 86_400_000;

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use acquaint_profile::reading::{Aliases, OrderEntry, OrderStep, Reading};
+use acquaint_profile::reading::{Aliases, OrderEntry, OrderStep, Reading, System};
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::system::System;
 use acquaint_profile::{
     Channel, Currency, Flags, Identifier, Identifiers, Interaction, Kind, MessageId, Money,
     OrderRules, Sequence, Settlement, Timestamp, Trust, Value,
