@@ -15,7 +15,9 @@ def orders(value: str, where: str = "true") -> str:
 
 
 def trait(path: str) -> str:
-    return of("identify", f"arg_max(traits, t)->>'$.{path}'", table="messages")
+    """The latest value. Blank text states nothing, while null deletes."""
+    is_stated = f"trim(traits->>'$.{path}') IS DISTINCT FROM ''"
+    return of("identify", f"arg_max(traits, t)->>'$.{path}'", is_stated, table="messages")
 
 
 def count(event: str, where: str) -> str:

@@ -27,7 +27,8 @@ WITH statements AS (
     FROM (SELECT json->'interaction' i FROM read_ndjson_objects($export)), rules
     WHERE list_contains(json_keys(i->'traits'), trait))
 SELECT p, trait, v FROM statements
-WHERE t <= epoch_ms($time::TIMESTAMPTZ) AND NOT (ignore_empty AND v IN ('null', '" "', '[]', '{}'))
+WHERE t <= epoch_ms($time::TIMESTAMPTZ) AND v <> '" "'
+    AND NOT (ignore_empty AND v IN ('null', '[]', '{}'))
     AND NOT (is_public AND received > left($time, 10)::DATE)
 QUALIFY v <> 'null' AND 1 = row_number() OVER (PARTITION BY p, trait
     ORDER BY is_public, place NULLS LAST, if(keep = 'oldest', (t, m), NULL), t DESC, m DESC)

@@ -124,8 +124,8 @@ class ChatwootVisitor(Life):
         self.assertEqual(said[-1], "agent: We will send a new one.")
         self.assertEqual(self.waiting, {})
 
-    def test_the_anonymous_contact_keeps_no_message(self) -> None:
-        self.assertLessEqual(set(self.empty), {"chatwoot:13"})
+    def test_the_anonymous_contact_leaves_no_profile(self) -> None:
+        self.assertEqual(self.empty, [])
 
     def test_the_made_up_name_replaces_none(self) -> None:
         self.assertEqual(self.customers["ada@example.com"]["traits"]["nickname"], "Ada")

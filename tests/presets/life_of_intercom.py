@@ -102,7 +102,7 @@ class IntercomLead(Life):
         self.assertEqual(self.waiting, {})
 
     def test_the_anonymous_contact_keeps_no_message(self) -> None:
-        self.assertLessEqual(set(self.empty), {"intercom:c3"})
+        self.assertEqual(self.empty, [])
 
 
 class IntercomMove(Life):

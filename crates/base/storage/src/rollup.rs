@@ -123,14 +123,20 @@ impl RollupUpdate {
         Ok(())
     }
 
-    /// Adds the rollup of an interaction. Returns whether the earlier sum
-    /// [overrules](Rollup::overrules) it. An absent overflow row is [`Error::MissingRow`].
-    pub fn add(&mut self, added: &RollupRow, batch: &Batch<'_>) -> Result<bool, Error> {
-        if self.row.has_overflow && can_change_overflow(&added.rollup) {
+    /// The sum so far, with all parts that `added` can change. An absent overflow row is
+    /// [`Error::MissingRow`].
+    pub fn sum_before(&mut self, added: &Rollup, batch: &Batch<'_>) -> Result<&Rollup, Error> {
+        if self.row.has_overflow && can_change_overflow(added) {
             let reader = PartReader::new(Parts::ALL);
             self.overflow = self.id.join(batch, &mut self.row, &reader, <[u8]>::to_vec)?;
         }
-        let is_overruled = self.row.rollup.overrules(&added.rollup);
+        Ok(&self.row.rollup)
+    }
+
+    /// Adds the rollup of an interaction. Returns whether the earlier sum
+    /// [overrules](Rollup::overrules) it.
+    pub fn add(&mut self, added: &RollupRow, batch: &Batch<'_>) -> Result<bool, Error> {
+        let is_overruled = self.sum_before(&added.rollup, batch)?.overrules(&added.rollup);
         self.row.rollup.merge(&added.rollup);
         self.row.has_texts |= added.has_texts;
         Ok(is_overruled)

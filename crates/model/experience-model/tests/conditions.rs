@@ -188,7 +188,7 @@ fn values_are_read_as_people_send_them() {
         (json!(10_115), json!({"starts_with": "10"}), true),
         (json!("True"), json!({"is": true}), true),
         (json!(" "), json!({"exists": false}), true),
-        (json!(""), json!({"is_not": ""}), false),
+        (json!(""), json!({"is_not": ""}), true),
         (json!("1958-03-01"), json!({"before": "1960-01-01"}), true),
         (json!("2024-02-28 10:00:00+01:00"), json!({"within_last": "2d"}), true),
         (json!("02/03/2024"), json!({"after": "2000-01-01"}), false),

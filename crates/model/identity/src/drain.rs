@@ -110,7 +110,14 @@ fn repair_region<E>(
 pub(crate) fn finish<E>(mut graph: Graph<'_, E>, mut work: Worklist) -> Result<Effects, E> {
     drain(&mut graph, &mut work)?;
     let changes = profile_changes::changes(&mut graph, &mut work)?;
-    let members = extent::refresh(&mut graph)?;
+    let mut members = extent::refresh(&mut graph)?;
+    for vertex in work.take_reported() {
+        for root in profile_changes::roots(&mut graph, vertex)? {
+            members.extend(graph.profile(root)?.map(|profile| profile.canonical));
+        }
+    }
+    members.sort_unstable();
+    members.dedup();
     let pending = worklist::count_pending(&mut graph)? > 0;
     Ok(Effects { changes, members, pending, ..graph.finish() })
 }

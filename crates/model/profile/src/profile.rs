@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::rollup::{Entry, Orders, Rollup};
+use crate::rollup::{Entry, Orders, Rollup, standard_trait};
 use crate::{ConsentPurposes, Currency, Map, Monoid, OrderRules, Timestamp, Value};
 
 /// Everything known about one person.
@@ -65,6 +65,7 @@ pub fn fold(rollups: impl IntoIterator<Item = Rollup>) -> Profile {
     for rollup in rollups {
         sum.absorb(rollup);
     }
+    sum.traits.join_spellings();
     Profile { rollup: sum, purposes: Arc::default() }
 }
 
@@ -75,6 +76,14 @@ impl Profile {
         traits
             .filter(|held| held.entry.value != Value::Null)
             .map(|held| (held.subject.as_str(), held.entry))
+    }
+
+    /// The current value of a trait, in whichever spelling it was sent.
+    pub fn trait_named(&self, name: &str) -> Option<&Entry<Value>> {
+        let standard = standard_trait(name);
+        let is_named =
+            |own: &str| own == name || standard.is_some() && standard_trait(own) == standard;
+        self.traits().find(|(own, _)| is_named(own)).map(|(_, entry)| entry)
     }
 
     /// The groups by id, with their traits.

@@ -7,7 +7,9 @@
 //! - If the purpose needs a consent, a statement about consents can change every section. Other
 //!   messages of a customer without this consent are no change.
 
+mod budget;
 mod derived;
+mod repeats;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,8 +24,8 @@ use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, Position};
 use acquaint_audit::Audit;
 use acquaint_customer_view::{
-    Attribution, ReadContext, Reads, current_profile, is_complete, page_size, profile_id,
-    sample_message_ids,
+    Attribution, Displaced, ReadContext, Reads, current_profile, is_complete, page_size,
+    profile_id, sample_message_ids,
 };
 use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
@@ -211,8 +213,10 @@ struct Listed<'c, 'a> {
     updated: BTreeMap<IdentifierId, usize>,
     /// The results of [`Self::has_consent`].
     consents: BTreeMap<IdentifierId, Option<bool>>,
-    /// The size of the rows that were read for them.
-    consents_bytes: u64,
+    /// The displaced values of the profiles with repeated statements.
+    displaced: BTreeMap<IdentifierId, Displaced>,
+    /// The size of the rows that were read for both.
+    profiles_bytes: u64,
     /// Whether changes have their causes, and not only ids and sections.
     has_details: bool,
     /// The things whose customers the page has, each with the facts of a change.
@@ -233,7 +237,8 @@ impl<'c, 'a> Listed<'c, 'a> {
             changes: Vec::new(),
             updated: BTreeMap::new(),
             consents: BTreeMap::new(),
-            consents_bytes: 0,
+            displaced: BTreeMap::new(),
+            profiles_bytes: 0,
             has_details: true,
             things: BTreeSet::new(),
             touched: Touched::new(),
@@ -267,7 +272,7 @@ impl<'c, 'a> Listed<'c, 'a> {
 
     /// Whether the page has read so much that it takes no further log entry.
     fn is_spent(&self) -> bool {
-        self.context.is_half_spent() || self.consents_bytes >= self.context.part_bytes_max as u64
+        self.context.is_half_spent() || self.profiles_bytes >= self.context.part_bytes_max as u64
     }
 
     fn add(&mut self, change: FeedChange) -> Result<(), Error> {
@@ -278,7 +283,7 @@ impl<'c, 'a> Listed<'c, 'a> {
                         self.owners.of(self.context, added.anchor, added.strand, added.day)?;
                     // Identity reports the profile of a new anchor later, and never a thing.
                     if let Some(owner) = owner {
-                        self.add_messages(owner, added.facts)?;
+                        self.add_messages(owner, &added)?;
                     }
                     self.add_things(&added)?;
                 }
@@ -309,12 +314,18 @@ impl<'c, 'a> Listed<'c, 'a> {
         Ok(())
     }
 
-    fn add_messages(&mut self, owner: IdentifierId, facts: FactSections) -> Result<(), Error> {
+    fn add_messages(
+        &mut self,
+        owner: IdentifierId,
+        added: &AddedInteractions,
+    ) -> Result<(), Error> {
+        let facts = self.new_facts(owner, added)?;
         if let Some(sections) = self.changed_sections(owner, facts)? {
             self.update(owner, sections, Some(ChangeCause::Message));
         }
         if self.consents.get(&owner) != Some(&Some(false)) {
-            self.touch(owner, facts);
+            // Derived sections also read the times of statements.
+            self.touch(owner, added.facts);
         }
         Ok(())
     }
@@ -327,7 +338,7 @@ impl<'c, 'a> Listed<'c, 'a> {
         for thing in self.context.things_behind(added.anchor, added.strand, added.day)? {
             if self.things.insert((thing, added.facts)) {
                 for holder in self.context.holders_of(thing)? {
-                    self.add_messages(holder, added.facts)?;
+                    self.add_messages(holder, added)?;
                 }
             }
         }
@@ -371,21 +382,14 @@ impl<'c, 'a> Listed<'c, 'a> {
         if let Some(known) = self.consents.get(&profile) {
             return Ok(*known);
         }
-        let (context, before) = (self.context, self.context.view.spent());
-        let read = context.customer(profile).and_then(|view| {
-            let Some(view) = view else { return Ok(Some(false)) };
+        let context = self.context;
+        let read = || {
+            let Some(view) = context.customer(profile)? else { return Ok(Some(false)) };
             let folded = context.fold_consents(&view)?;
             let has_consent = context.disclosure.has_consent(&folded.profile, true);
             Ok(is_complete(&view, &folded).then_some(has_consent))
-        });
-        // One log entry can have more customers than fit into the budget at once.
-        let bytes = context.view.spent() - before;
-        context.view.refund(bytes);
-        self.consents_bytes += bytes;
-        let has_consent = match read {
-            Err(Error::ReadTooLarge { .. } | Error::Unavailable { .. }) => None,
-            read => read?,
         };
+        let has_consent = budget::apart(context, &mut self.profiles_bytes, read)?.flatten();
         self.consents.insert(profile, has_consent);
         Ok(has_consent)
     }

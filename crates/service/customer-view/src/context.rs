@@ -22,7 +22,7 @@ use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Resolver};
 use acquaint_profile::rollup::{Consents, PartReader, Parts};
-use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
+use acquaint_profile::{Identifier, ProfileId};
 use acquaint_replica::{DerivedRows, LocalReplica, Replica, ServingRules, ServingState};
 use acquaint_storage::{Error as StorageError, Graph, Key, ReadBudget, View};
 use acquaint_telemetry::Trace;
@@ -325,6 +325,12 @@ impl<'a> ReadContext<'a> {
         found: Lookup,
     ) -> Result<ProfileView, Error> {
         match found {
+            // Its identifier still finds it, so that an operator can merge or erase it.
+            Lookup::Profile(profile)
+                if matches!(key, ProfileKey::Profile(_)) && self.is_left_behind(&profile) =>
+            {
+                Err(Error::refused(ErrorCode::ProfileNotFound, format!("{key} is unknown")))
+            }
             Lookup::Profile(profile) => {
                 if self.disclosure.is_confined() {
                     self.check_proof(vertex, &profile)?;
@@ -360,14 +366,10 @@ impl<'a> ReadContext<'a> {
             return Ok(None);
         };
         Ok(match self.resolve(|resolver| resolver.lookup(vertex))? {
+            Lookup::Profile(profile) if self.is_left_behind(&profile) => None,
             Lookup::Profile(profile) if profile.canonical == id => Some(profile),
             _ => None,
         })
-    }
-
-    /// Whether a listed profile is a customer. A shared or blocked identifier has a profile, too.
-    pub fn is_customer(&self, profile: &ProfileView) -> Result<bool, Error> {
-        Ok(profile.members.len() > 1 || self.customer(profile.canonical)?.is_some())
     }
 
     /// The reason why a shared identifier names no customer.
@@ -423,13 +425,14 @@ impl<'a> ReadContext<'a> {
         wanted: Parts,
     ) -> Result<Fold<'_>, Error> {
         let mut sum = self.add_up(parts, wanted)?;
+        self.settle_traits(profile, &mut sum.rollup.traits)?;
         self.settle_consents(profile, &sum.consents, &mut sum.rollup.consents)?;
         self.narrow_consents(profile, &mut sum.rollup.consents, None);
         Ok(sum)
     }
 
     /// The plain sum of the parts of a profile.
-    fn add_up(&self, parts: Vec<Part>, wanted: Parts) -> Result<Fold<'_>, Error> {
+    pub(crate) fn add_up(&self, parts: Vec<Part>, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.empty_fold();
         sum.reader = PartReader::new(wanted);
         let whole: Vec<_> =
@@ -480,16 +483,6 @@ impl<'a> ReadContext<'a> {
             }
         }
         Ok(())
-    }
-
-    /// The name of a namespace by its rank.
-    pub fn namespace(&self, rank: u8) -> &str {
-        self.spec(rank).map_or("unknown", |spec| spec.name.as_str())
-    }
-
-    /// A namespace by its rank.
-    pub fn spec(&self, rank: u8) -> Option<&NamespaceSpec> {
-        self.workspace.namespaces.iter().nth(rank.into())
     }
 }
 

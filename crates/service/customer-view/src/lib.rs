@@ -16,6 +16,7 @@
 //! - A read ends when its caller has gone, and names its action in the audit log ([`Reads`]).
 
 mod addressee;
+mod contact;
 mod context;
 mod dependencies;
 mod disclosed;
@@ -39,6 +40,7 @@ pub use dependencies::Dependencies;
 pub use disclosed::{identifiers, is_complete};
 pub use fold::anchor_consents::AnchorConsents;
 pub use fold::attribution::{Attribution, current_profile};
+pub use fold::displaced::Displaced;
 pub use fold::extent::{Part, certain, extent};
 pub use fold::kept::{Row, TimelinePosition, position_of};
 pub use fold::shelves::{Depth, Place, Shelves};

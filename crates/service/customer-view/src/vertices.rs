@@ -1,8 +1,8 @@
 //! The place of an identifier in the identity graph.
 
 use acquaint_error::Error;
-use acquaint_identity::{KeyId, Rank, Reader, RowPrefix};
-use acquaint_profile::Identifier;
+use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowPrefix};
+use acquaint_profile::{Identifier, NamespaceSpec};
 
 use crate::ReadContext;
 
@@ -19,10 +19,34 @@ impl ReadContext<'_> {
         Ok(!self.rows().scan(&RowPrefix::VertexEvidence(vertex), None, 1)?.is_empty())
     }
 
+    /// Whether a listed profile is a customer. A shared or blocked identifier has a profile, too.
+    pub fn is_customer(&self, profile: &ProfileView) -> Result<bool, Error> {
+        Ok(profile.members.len() > 1 || self.customer(profile.canonical)?.is_some())
+    }
+
+    /// Whether a profile is only a vendor id without messages, such as that of a visitor whose chat
+    /// has moved to a known contact. It is no customer.
+    pub fn is_left_behind(&self, profile: &ProfileView) -> bool {
+        let [only] = &profile.members[..] else { return false };
+        self.serving_rules().rules.is_vendor_id(only.rank)
+            && profile.strands.is_empty()
+            && only.identifiers.iter().all(|one| !one.is_anchor)
+    }
+
     /// Whether a namespace is that of devices or browsers.
     pub fn is_device(&self, rank: Rank) -> bool {
         let rules = &self.serving_rules().rules;
         let rule = rules.namespace(rank);
         !rule.describes && !rule.exclusive && !rules.is_vendor_id(rank)
+    }
+
+    /// The name of a namespace by its rank.
+    pub fn namespace(&self, rank: u8) -> &str {
+        self.spec(rank).map_or("unknown", |spec| spec.name.as_str())
+    }
+
+    /// A namespace by its rank.
+    pub fn spec(&self, rank: u8) -> Option<&NamespaceSpec> {
+        self.workspace.namespaces.iter().nth(rank.into())
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use acquaint_access::Workspace;
 use acquaint_api::imports::SNAPSHOT_MEMBER;
 use acquaint_profile::reading::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, LIST_NAMES, Reading, Role};
+use acquaint_profile::rollup::LastAlias;
 use acquaint_profile::{Browser, FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
 
@@ -46,6 +47,12 @@ pub fn is_about_order(workspace: &Workspace, interaction: &Interaction) -> bool 
 /// group, a removal from one, or an alias. Returns whether there are statements. A second call
 /// changes nothing.
 pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
+    // In a reduced message, the traits of the context count as cached.
+    if interaction.states_in_context()
+        && let Some(Value::Map(stated)) = interaction.context.remove("traits")
+    {
+        interaction.traits = stated.unpack();
+    }
     let is_stated = interaction.fact_event().is_some_and(FactEvent::is_statement);
     let aliases = &workspace.story.aliases;
     let is_opt_out = interaction.tracked_event().is_some_and(|event| aliases.is_opt_out(event));
@@ -63,6 +70,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
         |value: &Value| matches!(value, Value::Map(map) if map.iter().next().is_some());
     interaction.set_annotation(None);
     let import_runs = interaction.import_runs();
+    let is_alias = interaction.kind == Kind::Alias;
     let context = &mut interaction.context;
     // Without it, a snapshot could no longer clear the traits that stay.
     let snapshot = context.remove_entry(SNAPSHOT_MEMBER);
@@ -70,6 +78,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     context.retain(|name, value| {
         name == "traits" && has_members(value)
             || name == Browser::MEMBER
+            || is_alias && name == LastAlias::PREVIOUS_MEMBER
             || is_removal && name == ACCOUNT_IN_CONTEXT
     });
     if let Some(categories) = categories.filter(has_members) {

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use acquaint_identity::ProfileChange;
-use acquaint_profile::{Day, IdentifierId, StrandId, WorkspaceId};
+use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
 use super::{CauseList, stored};
@@ -60,6 +60,18 @@ pub struct AddedInteractions {
     pub day: Day,
     /// The sections of a profile that they state something for.
     pub facts: FactSections,
+    /// Those of them in which they leave the values of the anchor as they were.
+    pub repeated: Repeated,
+}
+
+/// Statements that only repeat the values of their anchor. They can still displace the value of
+/// another anchor, which the reader of a profile has to find out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Repeated {
+    /// The earliest time of the repeated statements on traits. None if a value changes.
+    pub traits_since: Option<Timestamp>,
+    /// The same for groups.
+    pub groups_since: Option<Timestamp>,
 }
 
 impl AddedInteractions {
@@ -121,6 +133,12 @@ impl FactSections {
     #[must_use]
     pub fn with(self, other: Self) -> Self {
         Self(self.0 | other.0)
+    }
+
+    /// The sections that the other set lacks.
+    #[must_use]
+    pub fn without(self, other: Self) -> Self {
+        Self(self.0 & !other.0)
     }
 
     /// Whether the set has all sections of the other one.

@@ -23,18 +23,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
-use acquaint_profile::{
-    Day, Flags, IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId,
-};
+use acquaint_profile::{Day, Flags, IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
-    AddedInteractions, Causes, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
-    ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    AddedInteractions, Causes, FeedChange, FeedPosition, InteractionRow, OutboxRow, ReadingRow,
+    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
 };
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
 };
 
+use super::content::Content;
 use super::outbox::Output;
 use super::seen::{MessageAt, Seen};
 use super::{notable, refold};
@@ -60,22 +59,6 @@ pub(super) struct Ingest {
     stored_bytes: usize,
     refolds: RefoldsRow,
     rules: ReadingRow,
-}
-
-/// The content of some added interactions.
-#[derive(Default)]
-struct Content {
-    sections: FactSections,
-    /// Whether one is notable, or has a note or a text.
-    has_words: bool,
-    causes: Causes,
-}
-
-impl Content {
-    fn facts(&self) -> FactSections {
-        let is_activity = !self.has_words && FactSections::EVENTS.contains(self.sections);
-        if is_activity { self.sections.with(FactSections::ONLY_ACTIVITY) } else { self.sections }
-    }
 }
 
 /// The location of an interaction.
@@ -140,6 +123,7 @@ impl Ingest {
                 strand,
                 day,
                 facts: content.facts(),
+                repeated: content.repeated,
             })
             .collect();
         let change = (!added.is_empty()).then_some(FeedChange::Interactions(added));
@@ -275,19 +259,22 @@ impl Ingest {
         }
         let place = (location.anchor, location.strand, interaction.time.day());
         let has_texts = interaction.has_texts();
+        let ids = self.rollup_ids(location, interaction, by_day);
         let content = self.added.entry(place).or_default();
         content.causes.add(causes);
-        content.sections = content.sections.with(sections(&own));
         content.has_words |= shelved.is_some()
             || has_texts && interaction.notes().chain(interaction.own_texts()).next().is_some();
         let own = RollupRow::new(own, has_texts);
         let mut kept_apart = false;
-        for id in self.rollup_ids(location, interaction, by_day) {
+        for id in ids {
             let rollup = match self.rollups.entry(id) {
                 Entry::Occupied(rollup) => rollup.into_mut(),
                 Entry::Vacant(empty) => empty.insert(RollupUpdate::begin(id, batch)?),
             };
             // The rollup of a day is a part of that of the anchor.
+            if id.day.is_none() {
+                content.add(&own.rollup, rollup.sum_before(&own.rollup, batch)?);
+            }
             kept_apart |= rollup.add(&own, batch)?;
         }
         Ok(kept_apart)
@@ -426,23 +413,4 @@ impl InteractionLocation {
             row: InteractionId::of(hash, &strand).with_sequence(message.interaction.sequence),
         }
     }
-}
-
-/// The sections of a profile that the rollup of an interaction states something for.
-fn sections(rollup: &Rollup) -> FactSections {
-    let has_orders = !rollup.purchases.entries.is_empty()
-        || !rollup.claimed_purchases.entries.is_empty()
-        || !rollup.story.ledger.is_empty();
-    let stated = [
-        (!rollup.traits.entries.is_empty(), FactSections::TRAITS),
-        (!rollup.preferences.entries.is_empty(), FactSections::PREFERENCES),
-        (!rollup.consents.entries.is_empty(), FactSections::CONSENTS),
-        (!rollup.events.entries.is_empty(), FactSections::EVENTS),
-        (!rollup.groups.entries.is_empty(), FactSections::GROUPS),
-        (has_orders, FactSections::ORDERS),
-        (!rollup.surveys.entries.is_empty(), FactSections::SURVEYS),
-        (rollup.sentiment.count > 0, FactSections::SENTIMENT),
-    ];
-    let stated = stated.into_iter().filter(|(is_stated, _)| *is_stated);
-    stated.fold(FactSections::default(), |all, (_, section)| all.with(section))
 }

@@ -11,6 +11,7 @@ pub(crate) mod access_keys;
 pub(crate) mod anchors;
 pub(crate) mod audit;
 pub(crate) mod configured_keys;
+mod content;
 pub(crate) mod detached;
 mod fence;
 mod identity;

@@ -107,7 +107,7 @@ impl TiesBuilder {
         }
         let account = self.accounts.entry(id.to_owned()).or_default();
         account.joins.insert((message.time, message.sequence.instant()));
-        for (name, value) in &message.traits {
+        for (name, value) in message.traits.iter().filter(|(_, value)| !value.is_empty_field()) {
             let known = account.traits.get(name);
             if known.is_some_and(|known| known.entry.time > message.time) {
                 continue;

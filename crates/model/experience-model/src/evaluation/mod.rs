@@ -164,8 +164,7 @@ impl Moment<'_> {
         let profile = self.customer.profile;
         match source {
             Source::Trait(path) => {
-                let named = profile.traits().find(|(name, _)| *name == path.head());
-                named.map_or(0, |(_, entry)| entry.value.size_bytes())
+                profile.trait_named(path.head()).map_or(0, |entry| entry.value.size_bytes())
             }
             Source::Group { path, reads_claims } => self.customer.group_bytes(path, *reads_claims),
             Source::Measure(Named::Orders | Named::DaysSinceOrder | Named::Cancelled, ..) => 0,
@@ -183,8 +182,8 @@ impl Moment<'_> {
         let flag = |flag, since| Observed::of(Some(Value::Bool(flag)), since);
         match &leaf.source {
             Source::Trait(path) => {
-                let named = profile.traits().find(|(name, _)| *name == path.head());
-                self.stated(named.map(|(_, entry)| (entry.time, path.below(&entry.value))))
+                let named = profile.trait_named(path.head());
+                self.stated(named.map(|entry| (entry.time, path.below(&entry.value))))
             }
             Source::Group { path, reads_claims } => {
                 self.stated(customer.group_values(path, *reads_claims))

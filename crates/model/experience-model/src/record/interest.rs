@@ -3,6 +3,7 @@
 //! A doubt counts as a read. It costs an evaluation, but a wrong "no" would lose a transition.
 
 use acquaint_profile::reading::{Data, Role};
+use acquaint_profile::rollup::same_trait;
 use acquaint_profile::{Kind, Profile, Rollup};
 
 use super::Entry;
@@ -49,7 +50,7 @@ impl Definitions {
             // At the limit of traits, a new one can displace any other.
             Source::Trait(path) => {
                 let mut names = stated.traits.entries.keys();
-                names.any(|key| key.subject == path.head() || whole.traits.truncated)
+                names.any(|key| same_trait(&key.subject, path.head()) || whole.traits.truncated)
             }
             Source::Preference { .. } => !stated.preferences.entries.is_empty(),
             Source::Consent(_) => !stated.consents.entries.is_empty(),

@@ -160,6 +160,8 @@ fn change_trust<E>(
     };
     let mut before = after.clone();
     *count_of(&mut before, evidence.trust) = old;
+    // A lookup names the trust as the link of its key.
+    work.report(vertex);
     work.add(Stage::AUTHORITY, vertex);
     invalidate::trust_changed(graph, vertex, &before, &after, work)
 }

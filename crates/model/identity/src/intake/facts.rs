@@ -16,8 +16,12 @@ use crate::ownership::exclusion;
 use crate::ownership::membership::set_placement;
 use crate::ownership::owner::make_own_profile;
 use crate::people::candidates::remove_candidates;
+use crate::store::bonds::Bonds;
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
+
+/// The neighbours of an address, in one namespace, that a fact about it reports as changed.
+const REPORTED_MAX: usize = 256;
 
 /// Applies a fact, or refuses it with the reason.
 pub(crate) fn apply<E>(
@@ -138,6 +142,11 @@ fn count_fact<E>(
         | Statement::RevokeStatements(_)
         | Statement::Safeguard(_) => {}
     }
+    match fact.statement {
+        Statement::Split(_) | Statement::MustLink(..) => report_with_givers(graph, vertex, work)?,
+        Statement::NeverLink(..) => work.report(vertex),
+        _ => {}
+    }
     exclusion::classify(graph, vertex, work)?;
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(());
@@ -173,6 +182,34 @@ fn count_fact<E>(
         return Ok(());
     }
     invalidate::eligibility_changed(graph, vertex, work)
+}
+
+/// Reports the customers who can have a vertex in their traits. A fact takes it from them, also if
+/// they only shared it, and so lose no member.
+fn report_with_givers<E>(
+    graph: &mut Graph<'_, E>,
+    vertex: KeyId,
+    work: &mut Worklist,
+) -> Result<(), E> {
+    work.report(vertex);
+    let Some(row) = graph.shared_vertex(vertex)? else {
+        return Ok(());
+    };
+    if !graph.rules.is_contact(row.rank) {
+        return Ok(());
+    }
+    let all =
+        [(Bonds::Links, &row.neighbours), (Bonds::Claims, &row.claims), (Bonds::Mails, &row.mails)];
+    for (bonds, ranks) in all {
+        for rank in ranks.keys() {
+            for (key, _) in graph.scan(&bonds.towards(vertex, *rank), None, REPORTED_MAX)? {
+                if let Some(neighbour) = Bonds::neighbour(&key) {
+                    work.report(neighbour);
+                }
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Adds a fact that revokes a source, or removes it.

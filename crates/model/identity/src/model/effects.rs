@@ -48,7 +48,8 @@ pub struct Effects {
     /// Profiles that changed, in order of their old ids.
     pub changes: Vec<ProfileChange>,
     /// The ids of the profiles whose members changed: identifiers, assets, strands, or the days on
-    /// which these are theirs.
+    /// which these are theirs. The trust in a member, and a fact about it or about a neighbour,
+    /// count too.
     pub members: Vec<IdentifierId>,
     /// Whether work is left for [`crate::Resolver::step`], of this command or of earlier ones.
     pub pending: bool,

@@ -77,7 +77,8 @@ pub enum RowKey {
 
 impl RowKey {
     /// The key of the days of a login.
-    pub(crate) fn login(vertex: KeyId) -> Self {
+    #[must_use]
+    pub fn login(vertex: KeyId) -> Self {
         Self::Trait { vertex, kind: TraitKind::Seen, value: ValueId::of("") }
     }
 

@@ -25,6 +25,8 @@ pub(crate) struct Worklist {
     causes: Vec<Cause>,
     /// Vertices whose profile may have changed, each with the index of its first cause.
     touched: BTreeMap<KeyId, usize>,
+    /// Vertices whose profiles can read differently, even if they keep their members.
+    reported: Vec<KeyId>,
 }
 
 impl Worklist {
@@ -34,6 +36,7 @@ impl Worklist {
             obsolete: Vec::new(),
             causes: vec![cause],
             touched: BTreeMap::new(),
+            reported: Vec::new(),
         }
     }
 
@@ -93,6 +96,16 @@ impl Worklist {
     /// Takes the vertices whose profile may have changed, each with the index of its cause.
     pub(crate) fn take_touched(&mut self) -> BTreeMap<KeyId, usize> {
         std::mem::take(&mut self.touched)
+    }
+
+    /// Records that the profile of a vertex can read differently, even if it keeps its members.
+    pub(crate) fn report(&mut self, vertex: KeyId) {
+        self.reported.push(vertex);
+    }
+
+    /// Takes these vertices.
+    pub(crate) fn take_reported(&mut self) -> Vec<KeyId> {
+        std::mem::take(&mut self.reported)
     }
 
     pub(crate) fn cause(&self, index: usize) -> Cause {

@@ -87,6 +87,14 @@ impl Interaction {
         self.channel.as_str() == Self::MAIL_CHANNEL
     }
 
+    /// Whether `context.traits` is what it states, as in an `identify` of RudderStack's SDKs. In
+    /// any other message it is a cached copy. Retention turns events into `identify` messages.
+    pub fn states_in_context(&self) -> bool {
+        self.kind == Kind::Identify
+            && self.traits.is_empty()
+            && !self.flags.contains(Flags::REDUCED)
+    }
+
     /// Whether it is an order or a refund.
     pub fn is_purchase(&self) -> bool {
         matches!(self.fact_event(), Some(FactEvent::OrderCompleted | FactEvent::OrderRefunded))

@@ -2,14 +2,17 @@
 //!
 //! - A fact with an invalid member is not taken. The interaction itself is still kept and counted.
 //! - A fact with a name or value above its size limit is not taken either, and its part of the
-//!   rollup is marked as truncated.
+//!   rollup is marked as truncated. Such a value of a trait still ends the earlier one.
+//! - An empty field of a form states nothing.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use super::precedence::Given;
 use super::{
-    Consent, Entry, FACT_BYTES_MAX, FACT_NAME_BYTES_MAX, FactNotTaken, Latest, Origin, Preference,
-    PreferenceKey, Purchases, Rollup, Scores, StatementKey, SurveyType, Tally,
+    Consent, Entry, FACT_BYTES_MAX, FACT_NAME_BYTES_MAX, FactNotTaken, LastAlias, Latest, Origin,
+    Preference, PreferenceKey, Purchases, Rollup, Scores, StatementKey, SurveyType,
+    TRAIT_BYTES_MAX, Tally,
 };
 use crate::interaction::FactEvent;
 use crate::value::{Amount, map_size_bytes};
@@ -33,6 +36,7 @@ pub(super) fn of(interaction: &Interaction) -> Rollup {
     rollup.channels.add(interaction.channel.clone(), &once);
     rollup.kinds.add(interaction.kind, &once);
     rollup.active_days.insert(interaction.time.day());
+    rollup.last_alias = LastAlias::of(interaction);
 
     let mut facts = Facts { interaction, rollup, not_taken: Vec::new(), takes: true };
     facts.read();
@@ -62,10 +66,11 @@ impl<'a> Facts<'a> {
         if interaction.kind == Kind::Group {
             self.group();
         } else {
-            self.traits(&interaction.traits);
+            self.traits(&interaction.traits, Given::Stated);
         }
         if let Some(Value::Map(traits)) = interaction.context.get("traits") {
-            self.traits(&traits.unpack());
+            let given = if interaction.states_in_context() { Given::Stated } else { Given::Cached };
+            self.traits(&traits.unpack(), given);
         }
         if let Some(categories) =
             interaction.context.get("consent").and_then(|c| c.get("categoryPreferences"))
@@ -104,21 +109,36 @@ impl<'a> Facts<'a> {
         }
     }
 
-    fn traits(&mut self, traits: &BTreeMap<String, Value>) {
+    fn traits(&mut self, traits: &BTreeMap<String, Value>, given: Given) {
         for (name, value) in traits {
             match (name.as_str(), value) {
+                _ if value.is_empty_field() => {}
                 ("preferences", Value::Map(preferences)) => self.stated(&preferences.unpack()),
                 _ if name.len() > FACT_NAME_BYTES_MAX => {
                     self.rollup.traits.truncated = true;
                     self.refuse("traits", "names of at most 256 bytes");
                 }
-                _ if value.size_bytes() > FACT_BYTES_MAX => {
+                _ if value.size_bytes() > TRAIT_BYTES_MAX => {
                     self.rollup.traits.truncated = true;
-                    self.refuse(format!("traits.{name}"), VALUE);
+                    self.refuse(format!("traits.{name}"), "at most 4096 bytes");
+                    // The earlier value is outdated, although the new one does not fit.
+                    self.put_trait(name, &Value::Null, given);
                 }
-                _ if !self.takes => {}
-                _ => self.put_first(|rollup| &mut rollup.traits, name.clone(), value.clone()),
+                _ => self.put_trait(name, value, given),
             }
+        }
+    }
+
+    fn put_trait(&mut self, name: &str, value: &Value, given: Given) {
+        if !self.takes {
+            return;
+        }
+        let key = self.key(name.to_owned());
+        // `traits` is read first, and takes precedence over `context.traits`.
+        if !self.rollup.traits.entries.contains_key(&key) {
+            let mut entry = self.entry(value.clone());
+            entry.precedence.given = given;
+            self.rollup.traits.put(key, entry);
         }
     }
 
@@ -138,6 +158,7 @@ impl<'a> Facts<'a> {
     fn stated(&mut self, preferences: &BTreeMap<String, Value>) {
         for (topic, value) in preferences {
             match value {
+                _ if value.is_empty_field() => {}
                 Value::Map(members) if members.get("value").is_some() => {
                     self.put_preference(topic, Origin::Stated, &members.unpack());
                 }

@@ -25,7 +25,7 @@ pub struct Entry<V> {
     pub value: V,
     /// The name of the write key or import that the message came through.
     pub source: String,
-    /// The standing under a rule. Only traits have rules.
+    /// The standing under a rule, and whether the value was cached. Only traits have one.
     #[serde(skip)]
     pub precedence: Precedence,
 }

@@ -16,6 +16,7 @@ mod consent;
 mod days;
 mod decisions;
 mod facts;
+mod last_alias;
 mod latest;
 mod not_taken;
 mod order_book;
@@ -24,9 +25,11 @@ mod precedence;
 mod preference;
 mod purchases;
 mod ranked_traits;
+mod repeats;
 mod sample;
 mod scores;
 mod sender;
+mod spellings;
 mod story_sum;
 mod tally;
 mod trait_rules;
@@ -37,6 +40,7 @@ pub use consent::Consent;
 pub use days::Days;
 pub(crate) use decisions::Decider;
 pub use decisions::{BROWSER_PURPOSES_MAX, BROWSERS_MAX, Decisions};
+pub use last_alias::LastAlias;
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
 pub use not_taken::{FactNotTaken, facts_not_taken};
 pub use order_book::{ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX, OrderBook};
@@ -47,6 +51,7 @@ pub use purchases::{Orders, Purchases};
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, SurveyType};
 pub use sender::Sender;
+pub use spellings::{same_trait, standard_trait};
 pub use story_sum::StorySum;
 pub use tally::Tally;
 pub use trait_rules::{TraitRule, TraitRules};
@@ -56,8 +61,9 @@ use crate::{Channel, Currency, Interaction, Kind, Map, Monoid, Trust, Value};
 
 /// The maximum number of traits.
 pub const TRAITS_MAX: usize = 256;
-/// The maximum size of a trait, a preference value, or the traits of a group, measured by
-/// [`Value::size_bytes`].
+/// The maximum size of a trait, measured by [`Value::size_bytes`].
+pub const TRAIT_BYTES_MAX: usize = 4_096;
+/// The same for a preference value, and for the traits of a group.
 pub const FACT_BYTES_MAX: usize = 2_048;
 /// The maximum length of the name of a trait, topic, scope, purpose, event or group, in bytes.
 pub const FACT_NAME_BYTES_MAX: usize = 256;
@@ -78,6 +84,8 @@ pub const KINDS_MAX: usize = 6;
 /// The number of survey types.
 pub const SURVEYS_MAX: usize = 3;
 
+/// The value of each trait.
+pub type Traits = Latest<String, Value, TRAITS_MAX>;
 /// The newest consent for each purpose.
 pub type Consents = Latest<String, Consent, CONSENTS_MAX>;
 
@@ -94,7 +102,7 @@ pub struct Rollup {
     pub events: Sample<String, Tally, EVENTS_MAX>,
     /// The newest value of each trait, or that which its rule chooses. Null means removed.
     #[serde(with = "ranked_traits")]
-    pub traits: Latest<String, Value, TRAITS_MAX>,
+    pub traits: Traits,
     /// The newest value of each preference.
     pub preferences: Latest<PreferenceKey, Preference, PREFERENCES_MAX>,
     /// The newest consent for each purpose.
@@ -116,6 +124,8 @@ pub struct Rollup {
     pub story: StorySum,
     /// The decisions on consents by their senders.
     pub decisions: Decisions,
+    /// The latest change of the login.
+    pub last_alias: Option<LastAlias>,
 }
 
 impl Rollup {
@@ -200,6 +210,7 @@ impl Monoid for Rollup {
             active_days: Days::empty(),
             story: StorySum::empty(),
             decisions: Decisions::empty(),
+            last_alias: None,
         }
     }
 
@@ -219,6 +230,9 @@ impl Monoid for Rollup {
         self.active_days.merge(&other.active_days);
         self.story.merge(&other.story);
         self.decisions.merge(&other.decisions);
+        if other.last_alias > self.last_alias {
+            self.last_alias.clone_from(&other.last_alias);
+        }
     }
 
     fn absorb(&mut self, other: Self) {
@@ -237,5 +251,6 @@ impl Monoid for Rollup {
         self.active_days.absorb(other.active_days);
         self.story.absorb(other.story);
         self.decisions.absorb(other.decisions);
+        self.last_alias = self.last_alias.take().max(other.last_alias);
     }
 }

@@ -152,6 +152,7 @@ impl PartReader {
             active_days: fields.next()?,
             story: self.story(fields)?,
             decisions: fields.next()?,
+            last_alias: fields.next()?,
         })
     }
 

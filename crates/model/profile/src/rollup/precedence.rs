@@ -1,4 +1,4 @@
-//! The rank that the rule for a trait gives to a statement.
+//! The rank of a statement on a trait, apart from its time.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,12 +15,23 @@ pub enum Keep {
     Oldest,
 }
 
-/// The standing of a statement under the rule for its trait. The default is the lowest.
+/// How a message has given a value, in ascending order.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum Given {
+    /// As the copy that an SDK attaches to each message. It can be months old.
+    Cached,
+    /// As what the message is about.
+    #[default]
+    Stated,
+}
+
+/// The standing of a statement. The default is that of a stated value without a rule.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Precedence {
     /// The place of its source from the end of the list, or 0 if it is not listed.
     pub(super) source: u8,
     pub(super) keep: Keep,
+    pub(super) given: Given,
 }
 
 impl Keep {

@@ -1,15 +1,12 @@
 //! The stored form of the traits of a rollup: the statements, and then their precedences.
 //!
-//! Only traits have rules, and most workspaces have none. So a precedence is no field of every
-//! stored statement, and the list is empty unless a rule has ranked a trait.
+//! Only traits have precedences, and most have the default. So a precedence is no field of every
+//! stored statement, and the list is empty unless a trait has a rule or a cached value.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{Latest, Precedence, TRAITS_MAX};
-use crate::Value;
-
-type Traits = Latest<String, Value, TRAITS_MAX>;
+use super::{Precedence, Traits};
 
 /// Decoded traits with their precedences.
 #[derive(Deserialize)]

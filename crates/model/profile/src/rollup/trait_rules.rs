@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Keep, Precedence, Rollup};
+use super::{Entry, Keep, Precedence, Rollup, standard_trait};
 use crate::Value;
 
 /// The rules of a workspace by the names of their traits.
@@ -23,7 +23,7 @@ pub struct TraitRule {
     pub sources: Vec<String>,
     /// The statement that holds among those of equally ranked sources.
     pub keep: Keep,
-    /// Whether null, blank text, an empty list and an empty map are no statement.
+    /// Whether null, an empty list and an empty map are no statement. Blank text never is one.
     pub ignore_empty: bool,
 }
 
@@ -31,10 +31,20 @@ impl TraitRule {
     /// The maximum number of listed sources.
     pub const SOURCES_MAX: u8 = 16;
 
-    fn precedence(&self, source: &str) -> Precedence {
+    /// The rule for a trait: that for its name, or else that for another spelling of it.
+    pub fn of<'r>(rules: &'r TraitRules, name: &str) -> Option<&'r Self> {
+        rules.get(name).or_else(|| {
+            let standard = standard_trait(name)?;
+            let mut all = rules.iter();
+            all.find(|(other, _)| standard_trait(other) == Some(standard)).map(|(_, rule)| rule)
+        })
+    }
+
+    fn precedence(&self, entry: &Entry<Value>) -> Precedence {
         let mut places = (1..=Self::SOURCES_MAX).zip(self.sources.iter().rev());
-        let listed = places.find(|(_, listed)| *listed == source);
-        Precedence { source: listed.map_or(0, |(place, _)| place), keep: self.keep }
+        let listed = places.find(|(_, listed)| **listed == entry.source);
+        let source = listed.map_or(0, |(place, _)| place);
+        Precedence { source, keep: self.keep, given: entry.precedence.given }
     }
 }
 
@@ -45,20 +55,18 @@ impl Rollup {
             return;
         }
         self.traits.entries.retain(|key, entry| {
-            let Some(rule) = rules.get(&key.subject) else { return true };
-            entry.precedence = rule.precedence(&entry.source);
+            let Some(rule) = TraitRule::of(rules, &key.subject) else { return true };
+            entry.precedence = rule.precedence(entry);
             !(rule.ignore_empty && is_empty(&entry.value))
         });
     }
 }
 
-/// Only the white space of ASCII is blank, so the result does not depend on a version of Unicode.
 fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
-        Value::String(text) => text.trim_ascii().is_empty(),
         Value::List(list) => list.iter().next().is_none(),
         Value::Map(map) => map.iter().next().is_none(),
-        Value::Bool(_) | Value::Int(_) | Value::Decimal(_) => false,
+        Value::Bool(_) | Value::Int(_) | Value::Decimal(_) | Value::String(_) => false,
     }
 }

@@ -101,6 +101,19 @@ impl Value {
         size_bytes(self.borrowed())
     }
 
+    /// Whether it is what a form sends for an unused field: blank text, or a map of such fields.
+    /// Only the white space of ASCII is blank, so that no version of Unicode matters.
+    pub fn is_empty_field(&self) -> bool {
+        match self {
+            Value::String(text) => text.trim_ascii().is_empty(),
+            Value::Map(members) => {
+                members.iter().next().is_some()
+                    && members.iter().all(|(_, member)| member.is_empty_field())
+            }
+            _ => false,
+        }
+    }
+
     /// The text, if the value is a string.
     pub fn as_str(&self) -> Option<&str> {
         match self {

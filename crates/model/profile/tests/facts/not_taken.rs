@@ -60,7 +60,7 @@ fn invalid_facts_are_named() {
 
 #[test]
 fn traits_and_context_are_checked() {
-    let long = "x".repeat(3_000);
+    let long = "x".repeat(5_000);
     for (kind, given, expected) in [
         ("identify", json!({"traits": {"bio": long, "age": 7}}), &["traits.bio"][..]),
         ("identify", json!({"traits": {long.clone(): 7}}), &["traits"]),

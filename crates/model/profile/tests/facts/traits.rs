@@ -66,8 +66,75 @@ fn source_and_time_are_kept() {
 
 #[test]
 fn what_is_too_large_is_left_out_and_marked() {
-    let large = json!({"traits": {"note": "x".repeat(2_048), "ok": 1, ("n".repeat(257)): 1}});
+    let large = json!({"traits": {"note": "x".repeat(4_096), "ok": 1, ("n".repeat(257)): 1}});
     let profile = profile(&[message("identify", large)]);
     assert_eq!(profile.traits().map(|(name, _)| name).collect::<Vec<_>>(), ["ok"]);
     assert_eq!(profile.rollup.truncated().collect::<Vec<_>>(), ["traits"]);
+}
+
+/// The members of a message of this day in January.
+fn on(day: u8, mut given: Json) -> Json {
+    given["time"] = json!(format!("2025-01-{day:02}T00:00:00Z"));
+    given
+}
+
+#[test]
+fn a_value_that_is_too_large_ends_the_earlier_one() {
+    let fitting = "x".repeat(4_000);
+    let first = on(1, json!({"traits": {"note": "Call in the morning", "bio": "Short"}}));
+    let second = on(2, json!({"traits": {"note": "x".repeat(5_000), "bio": fitting}}));
+    check(&[("identify", first), ("identify", second)], json!({"bio": fitting}));
+}
+
+#[test]
+fn cached_traits_only_fill_gaps() {
+    let stated = on(1, json!({"traits": {"city": "Tucson", "plan": null}}));
+    let cached = |day, size| {
+        on(day, json!({"context": {"traits": {"city": "Dayton", "plan": "free", "size": size}}}))
+    };
+    let beside = on(4, json!({"traits": {"age": 7}, "context": {"traits": {"city": "Dayton"}}}));
+    check(
+        &[
+            ("identify", stated),
+            ("page", cached(3, "m")),
+            ("track", cached(2, "s")),
+            ("identify", beside),
+        ],
+        json!({"age": 7, "city": "Tucson", "size": "m"}),
+    );
+}
+
+#[test]
+fn an_identify_without_traits_states_those_of_its_context() {
+    let first = on(1, json!({"traits": {"city": "Dayton"}}));
+    let second = on(2, json!({"context": {"traits": {"city": "Tucson"}}}));
+    check(&[("identify", first), ("identify", second)], json!({"city": "Tucson"}));
+}
+
+#[test]
+fn an_empty_field_states_nothing() {
+    let known = json!({"city": "Ulm", "company": "Hale", "address": {"zip": "89073"}, "tags": [1]});
+    let form = json!({"city": "", "company": " ", "address": {"zip": ""}, "tags": [], "fax": ""});
+    check(
+        &[
+            ("identify", on(1, json!({"traits": known}))),
+            ("identify", on(2, json!({"traits": form}))),
+        ],
+        json!({"city": "Ulm", "company": "Hale", "address": {"zip": "89073"}, "tags": []}),
+    );
+}
+
+#[test]
+fn the_spellings_of_a_standard_trait_have_one_value() {
+    let first = json!({"firstName": "Ada", "lastName": "Hale", "dob": "1990-01-31"});
+    let second = json!({"First Name": "Adele", "surname": null});
+    let page = json!({"trust": "public", "traits": {"birth_date": "2000-01-01"}});
+    let (first, second) = (on(1, json!({"traits": first})), on(2, json!({"traits": second})));
+    check(
+        &[("identify", first.clone()), ("identify", second), ("identify", on(3, page))],
+        json!({"firstName": "Adele", "First Name": "Adele", "dob": "1990-01-31",
+            "birth_date": "1990-01-31"}),
+    );
+    let profile = profile(&[message("identify", first)]);
+    assert_eq!(profile.trait_named("given_name").unwrap().value.as_str(), Some("Ada"));
 }

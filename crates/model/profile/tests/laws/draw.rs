@@ -187,7 +187,7 @@ fn traits(draw: &Draw) -> BTreeMap<String, Value> {
         (0..draw.facts % 4).map(|at| (topic(at), value(draw.number, at))).collect();
     traits.insert("preferences".into(), Value::Map(preferences.into()));
     if draw.number % 5 == 0 {
-        traits.insert("trait-too-large".into(), Value::String("x".repeat(3_000)));
+        traits.insert("trait-too-large".into(), Value::String("x".repeat(5_000)));
     }
     traits
 }

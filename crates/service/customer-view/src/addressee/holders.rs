@@ -18,12 +18,14 @@ use acquaint_identity::{
     Class, Evidence, IdentifierId, KeyId, Lookup, Member, Placement, ProfileView, Rank, Reader,
     RowKey, RowPrefix, RowValue, Scope, VertexRow,
 };
-use acquaint_profile::{Day, Identifier, Profile, StrandId};
+use acquaint_profile::rollup::Parts;
+use acquaint_profile::{Day, Identifier, StrandId};
 
 use super::Addressee;
 use super::claims::CLAIMANTS_MAX;
 use crate::context::ReadContext;
 use crate::fold::attribution::Attribution;
+use crate::fold::extent::extent;
 
 /// The sharers of one page, at most.
 const SHARERS_MAX: usize = 32;
@@ -154,7 +156,7 @@ impl ReadContext<'_> {
         for Linked { view, next } in linked.values() {
             let sharer = self.holder(view, view.root, address, next)?;
             // A former owner, or one who has mistyped the address once, has nothing to do with it.
-            if !has_owner || self.still_gives(&sharer.profile, address, rank) {
+            if !has_owner || self.still_gives(view, address, rank)? {
                 sharers.push(sharer.without_address());
             }
         }
@@ -250,13 +252,16 @@ impl ReadContext<'_> {
         Ok(Addressee { lasting, ..self.addressee_at(view, keeper)? })
     }
 
-    /// Whether a trait of a customer has the address, so that campaigns still go there.
-    fn still_gives(&self, profile: &Profile, address: KeyId, rank: Rank) -> bool {
-        let Some(spec) = self.spec(rank.0) else { return false };
+    /// Whether a trait of a customer has the address as it was stated. An operator's fact can hide
+    /// it from the profile, but campaigns go there again after an undo.
+    fn still_gives(&self, view: &ProfileView, address: KeyId, rank: Rank) -> Result<bool, Error> {
+        let Some(spec) = self.spec(rank.0) else { return Ok(false) };
+        let wanted = Parts { traits: true, ..Parts::default() };
+        let stated = self.add_up(extent(&self.workspace.namespaces, view), wanted)?.rollup.traits;
         let matching = &self.serving_rules().rules.matching;
-        let texts = profile.rollup.traits.entries.values().filter_map(|one| one.value.as_str());
+        let texts = stated.entries.values().filter_map(|one| one.value.as_str());
         let mut given = texts.filter_map(|text| Identifier::parse(spec, text).ok());
-        given.any(|one| matching.key_of(rank, &one.value).vertex == address)
+        Ok(given.any(|one| matching.key_of(rank, &one.value).vertex == address))
     }
 }
 

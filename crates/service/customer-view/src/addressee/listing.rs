@@ -8,9 +8,7 @@ use acquaint_identity::{KeyId, Member, ProfileView, Rank, Trust};
 use acquaint_profile::{Identifier, Profile, Value};
 
 use crate::ReadContext;
-
-/// The traits that are addresses. Each has the name of its namespace.
-const ADDRESS_TRAITS: [&str; 2] = ["email", "phone"];
+use crate::contact::ADDRESS_TRAITS;
 
 impl ReadContext<'_> {
     /// The logins, addresses, numbers and cards that only a page connects with a customer.

@@ -41,7 +41,7 @@ pub struct Addressee {
     /// The identifiers under which a refusal stays with the customer, usually their login. An
     /// address leaves the profile when a second person begins to use it.
     pub lasting: Vec<Identifiers>,
-    /// The traits, preferences and consents so far.
+    /// The preferences and consents so far.
     pub profile: Profile,
     /// Whether it is a key alone, which only claims its customer.
     pub is_claimed: bool,
@@ -138,7 +138,6 @@ impl ReadContext<'_> {
         }
         let whole = self.fold(view)?.profile.rollup;
         let mut addressee = Addressee { lasting, ..Addressee::alone(self.identifiers_of(own)?) };
-        addressee.profile.rollup.traits = whole.traits;
         addressee.profile.rollup.preferences = whole.preferences;
         addressee.profile.rollup.consents = whole.consents;
         addressee.profile.purposes = Arc::clone(&self.workspace.consent_purposes);

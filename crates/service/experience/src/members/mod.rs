@@ -20,7 +20,7 @@ use acquaint_error::Error;
 use acquaint_experience_model::{Customer, Definitions, WORK_MAX};
 use acquaint_experience_rows::HasExperience;
 use acquaint_identity::{IdentifierId, ProfileView};
-use acquaint_profile::ProfileId;
+use acquaint_profile::{Profile, ProfileId};
 use acquaint_query::{MEASURED_DATA, customer_name, recorded_past};
 use serde_json::Value;
 
@@ -263,26 +263,15 @@ impl Population<'_> {
         let listed = context.listed(&view, &mut folded.profile)?;
         let shows =
             |section, name: &str| disclosed.names(section).is_some_and(|names| names.include(name));
-        [body.user_id, body.email] = ["user_id", "email"].map(|namespace| {
-            let value = identifier(context, &listed, namespace)
-                .filter(|_| shows(Section::Identifiers, namespace))?;
-            Some(disclosed.identifier(namespace, value).into_owned())
-        });
-        let text = |names: &[&str]| {
-            let mut traits = folded
-                .profile
-                .traits()
-                .filter(|(name, _)| names.contains(name) && shows(Section::Traits, name));
-            traits.find_map(|(_, entry)| entry.value.as_str()).unwrap_or_default()
-        };
-        // The trait is the present address. The identifiers also have earlier ones.
-        let stated = text(&["email"]);
-        if body.email.is_some()
-            && stated.contains('@')
-            && stated.len() <= NAME_CHARACTERS_MAX
-            && !context.disclosure().hides_identifiers()
-        {
-            body.email = Some(stated.trim().to_owned());
+        if shows(Section::Identifiers, "user_id") {
+            let login = context.present_login(&listed)?;
+            body.user_id = login.map(|login| disclosed.identifier("user_id", login).into_owned());
+        }
+        if shows(Section::Identifiers, "email") {
+            let shows_trait =
+                shows(Section::Traits, "email") && !context.disclosure().hides_identifiers();
+            let address = present_address(context, &listed, &folded.profile, shows_trait);
+            body.email = address.map(|address| disclosed.identifier("email", address).into_owned());
         }
         body.name = customer_name(&folded.profile, &disclosed);
         Ok(disclosed.has_consent().then_some(body))
@@ -313,6 +302,29 @@ fn shown(condition: &Value, value: Value, context: &ReadContext<'_>) -> Value {
         .any(|leaf| condition.get(leaf).is_some());
     let is_computed = !is_own && (value.is_number() || value.is_boolean());
     if is_computed || !context.disclosure().hides_identifiers() { value } else { Value::Null }
+}
+
+/// The email address of a customer. The trait has the present one, and the identifiers also have
+/// earlier ones. Unless the caller sees the trait, it only chooses among them.
+fn present_address<'a>(
+    context: &ReadContext<'_>,
+    view: &'a ProfileView,
+    profile: &'a Profile,
+    shows_trait: bool,
+) -> Option<&'a str> {
+    let first = identifier(context, view, "email")?;
+    let held = profile.rollup.traits.in_force().find(|held| held.subject == "email");
+    let stated = match held.map(|held| &held.entry.value) {
+        Some(acquaint_profile::Value::Null) => return None,
+        Some(acquaint_profile::Value::String(text)) if text.contains('@') => text.trim(),
+        _ => return Some(first),
+    };
+    if shows_trait && stated.len() <= NAME_CHARACTERS_MAX {
+        return Some(stated);
+    }
+    let members = view.members.iter().filter(|one| context.namespace(one.rank.0) == "email");
+    let mut own = members.flat_map(|one| &one.identifiers).map(|one| one.canonical.as_str());
+    Some(own.find(|one| one.eq_ignore_ascii_case(stated)).unwrap_or(first))
 }
 
 /// The first identifier of a profile in a namespace.

@@ -274,12 +274,16 @@ fn audience_event(
         let own = members.flat_map(|member| &member.identifiers).find(|one| one.id.0 == id.0.0);
         own.map(|one| one.canonical.as_str()).or_else(|| identifier(context, view, namespace))
     };
+    let login = match &view {
+        Some(view) if has_entered || view.canonical.0 == id.0.0 => context.present_login(view)?,
+        _ => of("user_id"),
+    };
     Ok(json!({
         "type": "track",
         "event": if has_entered { "Audience Entered" } else { "Audience Exited" },
         "messageId": change.id,
         "profileId": change.profile_id,
-        "userId": of("user_id"),
+        "userId": login,
         "anonymousId": of("anonymous_id"),
         "timestamp": change.since,
         "properties": {change.segment.as_str(): has_entered, "audience_key": change.segment},

@@ -15,6 +15,7 @@
 
 use acquaint_api::tracking::{Message, MessageKind};
 use acquaint_customer_view::namespace_of;
+use acquaint_profile::rollup::LastAlias;
 use acquaint_profile::{Identifier, Namespaces};
 use serde_json::{Map, Value};
 
@@ -118,6 +119,19 @@ fn login_addresses(namespaces: &Namespaces, found: &mut Vec<Candidate>) {
 
 pub(super) fn candidate(namespace: &str, value: &str, role: Role) -> Candidate {
     Candidate { namespace: namespace.to_owned(), value: value.to_owned(), role }
+}
+
+/// Puts the former login of an alias into its context, since stored identifiers have no order.
+pub(super) fn keep_former_login(message: &mut Message, namespaces: &Namespaces) {
+    if message.kind == MessageKind::Alias
+        && message.previous_id != message.user_id
+        && previous_namespace(message) == "user_id"
+        && let Some(previous) = &message.previous_id
+        && let Some((_, spec)) = namespaces.get("user_id")
+        && let Ok(login) = Identifier::parse(spec, previous)
+    {
+        message.context.insert(LastAlias::PREVIOUS_MEMBER.to_owned(), login.value.into());
+    }
 }
 
 /// The namespace of `previousId`, in which SDKs send only the value. They create anonymous ids as

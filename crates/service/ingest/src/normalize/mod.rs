@@ -113,6 +113,7 @@ impl Normalizer<'_> {
         flags |= receipt.flags;
         let channel = channel(&message);
         let event = event(&message)?;
+        candidates::keep_former_login(&mut message, &self.workspace.namespaces);
         let mut properties = values("properties", message.properties)?;
         if let Some(category) = message.category {
             properties.entry("category".to_owned()).or_insert(Value::String(category));

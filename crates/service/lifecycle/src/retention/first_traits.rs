@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_profile::rollup::Keep;
+use acquaint_profile::rollup::{Keep, TraitRule};
 use acquaint_profile::{Flags, MessageId, Rollup, Sequence, Timestamp};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read};
@@ -85,9 +85,9 @@ fn subjects(context: &ReadContext<'_>, row: &InteractionRow) -> Result<Vec<NameH
     rollup.apply_trait_rules(rules);
     let day = (!has_login(context, &interaction)).then(|| interaction.time.day());
     let origin = (row.strand, &interaction.source, &row.revoked_by, day);
-    let subjects = rollup.traits.entries.keys().filter_map(|key| {
-        let rule = rules.get(&key.subject).filter(|rule| rule.keep == Keep::Oldest)?;
-        Some(NameHash::of(&format!("{:?}", (origin, key, rule.ignore_empty))))
+    let subjects = rollup.traits.entries.iter().filter_map(|(key, entry)| {
+        let rule = TraitRule::of(rules, &key.subject).filter(|rule| rule.keep == Keep::Oldest)?;
+        Some(NameHash::of(&format!("{:?}", (origin, key, entry.precedence, rule.ignore_empty))))
     });
     Ok(subjects.collect())
 }

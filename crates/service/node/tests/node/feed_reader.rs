@@ -28,8 +28,8 @@ struct Derived {
 /// A profile by its id, if it still has it.
 pub(super) async fn profile(node: &Arc<Node>, id: &str) -> Option<ProfileBody> {
     let found = lookup(node, id).await.ok().filter(|profile| profile.id == id);
-    // These two describe the read and its key, and not the content that a copy keeps.
-    found.map(|profile| ProfileBody { pending: false, link: None, ..profile })
+    // It describes the read, and not the content that a copy keeps.
+    found.map(|profile| ProfileBody { pending: false, ..profile })
 }
 
 /// All profiles, without those that change their ids meanwhile.

@@ -38,6 +38,7 @@ mod rebuild;
 mod refold;
 mod refusals;
 mod rendering;
+mod repeated_values;
 mod replacing;
 mod restore;
 mod revoke;

@@ -22,7 +22,7 @@ fn add_rules(config: &mut Config) {
 /// Sends statements of several days that need an overflow row, and more than one page of a refold.
 async fn send(node: &Node) {
     let statement = |hour: i64| {
-        let city = if hour == 7 { "Bonn" } else { "" };
+        let city = if hour == 7 { json!("Bonn") } else { json!([]) };
         let long = format!("long-{}", hour % 3);
         json!({"type": "identify", "anonymousId": "ada", "messageId": format!("m{hour}"),
             "timestamp": Timestamp(1_767_225_600_000 + hour * 3_600_000).to_string(),
@@ -62,7 +62,7 @@ async fn rules_apply_to_the_past_and_can_be_taken_back() {
         if is_new {
             send(&node).await;
         }
-        let expected = if has_rules { json!([1, "Bonn"]) } else { json!([100, ""]) };
+        let expected = if has_rules { json!([1, "Bonn"]) } else { json!([100, []]) };
         assert_eq!(values(&node).await, expected);
         assert!(overflow_rows(&node) > 0);
         let rows = state(&node);

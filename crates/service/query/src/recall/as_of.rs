@@ -104,6 +104,7 @@ fn turn_back(
         rollup.traits.absorb(stated.traits);
         rollup.preferences.absorb(stated.preferences);
     }
+    context.settle_traits(view, &mut rollup.traits)?;
     context.settle_consents(view, &consents, &mut rollup.consents)?;
     rollup.consents.absorb(still_in_force);
     Ok(!window.truncated)

@@ -11,7 +11,9 @@ use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{Section, TraitChangeBody, TraitHistoryBody};
 use acquaint_customer_view::{Part, ReadContext, TimelineOptions, profile_id, unwritten};
 use acquaint_error::Error;
-use acquaint_profile::rollup::{Entry, StatementKey, TRAITS_MAX, TraitRules};
+use acquaint_profile::rollup::{
+    Entry, StatementKey, TRAITS_MAX, TraitRules, same_trait, standard_trait,
+};
 use acquaint_profile::{
     AsJson, Flags, Interaction, Kind, MessageId, Rollup, Sequence, Timestamp, Value,
 };
@@ -144,11 +146,12 @@ impl Statements {
             let stated = rollup.traits.entries.into_iter();
             for (key, entry) in stated.filter(|(key, _)| visible.include(&key.subject)) {
                 let names_max = if key.public { NAMES_MAX / 2 } else { NAMES_MAX };
-                if traits.len() >= names_max && !traits.contains_key(&key.subject) {
+                let name = standard_trait(&key.subject).unwrap_or(&key.subject);
+                if traits.len() >= names_max && !traits.contains_key(name) {
                     truncated = true;
                     continue;
                 }
-                let followed = traits.entry(key.subject.clone()).or_insert(Followed::UNKNOWN);
+                let followed = traits.entry(name.to_owned()).or_insert(Followed::UNKNOWN);
                 let change = followed.take(&key, entry, disclosed, &interaction);
                 let Some(change) = change.filter(&is_wanted) else { continue };
                 wanted += 1;
@@ -227,8 +230,8 @@ pub(super) fn history(
         let statements = Statements::of(&window)?;
         let has_reduced = is_expired || statements.has_reduced;
         let rules = &context.workspace.trait_rules;
-        let mut replay =
-            statements.replay(&window, &disclosed, rules, |change| change.name == name)?;
+        let mut replay = statements
+            .replay(&window, &disclosed, rules, |change| same_trait(&change.name, name))?;
         let current = folded.profile.traits().find(|(own, _)| disclosed.text(own) == name);
         if let Some((own, entry)) = current.filter(|_| window.truncated)
             && entry.time < window.position(window.len() - 1).0

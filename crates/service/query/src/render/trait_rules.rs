@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 
 use acquaint_access::{Disclosed, Workspace};
 use acquaint_api::profiles::TraitRuleBody;
+use acquaint_profile::rollup::TraitRule;
 
 /// The rule for a trait, if it has one.
 pub(crate) fn of_trait(workspace: &Workspace, name: &str) -> Option<TraitRuleBody> {
-    let rule = workspace.trait_rules.get(name)?;
+    let rule = TraitRule::of(&workspace.trait_rules, name)?;
     Some(TraitRuleBody {
         sources: rule.sources.clone(),
         keep: rule.keep.as_str().to_owned(),

@@ -73,7 +73,10 @@ impl<'a> Export<'a> {
             };
             after = Some(last.root);
             for view in &page {
-                if self.context.disclosure().needs_consent() && !self.context.is_customer(view)? {
+                let needs_consent = self.context.disclosure().needs_consent();
+                if self.context.is_left_behind(view)
+                    || needs_consent && !self.context.is_customer(view)?
+                {
                     continue;
                 }
                 let mut folded = self.context.fold(view)?;

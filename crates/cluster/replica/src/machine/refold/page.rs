@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use acquaint_profile::{Day, IdentifierId, StrandId};
 use acquaint_storage::codec::{self, Stored};
-use acquaint_storage::row::{AddedInteractions, FactSections, FeedChange};
+use acquaint_storage::row::{AddedInteractions, FactSections, FeedChange, Repeated};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
 /// The cost at which a page ends. A scan and a row cost 1 each.
@@ -53,7 +53,13 @@ impl Page {
 
     /// Notes that the customer of these interactions may have changed.
     pub(super) fn note(&mut self, anchor: IdentifierId, strand: StrandId, day: Day) {
-        self.changed.insert(AddedInteractions { anchor, strand, day, facts: FactSections::ALL });
+        self.changed.insert(AddedInteractions {
+            anchor,
+            strand,
+            day,
+            facts: FactSections::ALL,
+            repeated: Repeated::default(),
+        });
     }
 
     /// Notes that the customers of these things may have changed.

@@ -8,6 +8,7 @@ mod catalog;
 mod causes;
 mod clocks;
 mod computed;
+mod contact_data;
 mod deliveries;
 mod figures;
 mod laws;
