@@ -43,10 +43,12 @@ fn replaces((key, entry): Statement<'_>, (other_key, other): Statement<'_>) -> b
     if key.subject.origin != other_key.subject.origin || key.public && !other_key.public {
         return false;
     }
+    // A cached value counts as older than any stated one.
+    let order = |entry: &Entry<Preference>| (!entry.value.is_cached, entry.moment());
     match (key.subject.value_text(), other_key.subject.value_text()) {
-        (None, Some(_)) => entry.moment() > other.moment(),
+        (None, Some(_)) => order(entry) > order(other),
         (Some(value), None) => {
-            entry.moment() > other.moment()
+            order(entry) > order(other)
                 && other.value.value != Value::Null
                 && PreferenceKey::text_of(&other.value.value) == value
         }
@@ -54,7 +56,7 @@ fn replaces((key, entry): Statement<'_>, (other_key, other): Statement<'_>) -> b
         (value, other_value) => {
             value == other_value
                 && key.public == other_key.public
-                && (entry, key) > (other, other_key)
+                && (order(entry), entry, key) > (order(other), other, other_key)
         }
     }
 }

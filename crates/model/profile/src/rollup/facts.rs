@@ -113,7 +113,9 @@ impl<'a> Facts<'a> {
         for (name, value) in traits {
             match (name.as_str(), value) {
                 _ if value.is_empty_field() => {}
-                ("preferences", Value::Map(preferences)) => self.stated(&preferences.unpack()),
+                ("preferences", Value::Map(preferences)) => {
+                    self.stated(&preferences.unpack(), given)
+                }
                 _ if name.len() > FACT_NAME_BYTES_MAX => {
                     self.rollup.traits.truncated = true;
                     self.refuse("traits", "names of at most 256 bytes");
@@ -155,16 +157,16 @@ impl<'a> Facts<'a> {
 
     /// Reads `traits.preferences`: each topic has a plain value, or a map with the properties of a
     /// preference event.
-    fn stated(&mut self, preferences: &BTreeMap<String, Value>) {
+    fn stated(&mut self, preferences: &BTreeMap<String, Value>, given: Given) {
         for (topic, value) in preferences {
             match value {
                 _ if value.is_empty_field() => {}
                 Value::Map(members) if members.get("value").is_some() => {
-                    self.put_preference(topic, Origin::Stated, &members.unpack());
+                    self.put_preference(topic, Origin::Stated, &members.unpack(), given);
                 }
                 value => {
                     let members = BTreeMap::from([("value".to_owned(), value.clone())]);
-                    self.put_preference(topic, Origin::Stated, &members);
+                    self.put_preference(topic, Origin::Stated, &members, given);
                 }
             }
         }
@@ -173,16 +175,25 @@ impl<'a> Facts<'a> {
     fn preference(&mut self, origin: Origin) {
         let interaction = self.interaction;
         match text(interaction.properties.get("topic")) {
-            Some(topic) => self.put_preference(topic, origin, &interaction.properties),
+            Some(topic) => {
+                self.put_preference(topic, origin, &interaction.properties, Given::Stated)
+            }
             None => self.refuse("topic", NAME),
         }
     }
 
-    fn put_preference(&mut self, topic: &str, origin: Origin, members: &BTreeMap<String, Value>) {
+    fn put_preference(
+        &mut self,
+        topic: &str,
+        origin: Origin,
+        members: &BTreeMap<String, Value>,
+        given: Given,
+    ) {
         let (scope, mut preference) = match read_preference(origin, members) {
             Ok(read) => read,
             Err((member, expected)) => return self.refuse(member, expected),
         };
+        preference.is_cached = given == Given::Cached;
         let is_set = |name: &str| members.get(name) == Some(&Value::Bool(true));
         // A control character in a topic has no meaning for anybody.
         let topic = topic.replace(char::is_control, " ");
@@ -371,7 +382,7 @@ fn read_preference(
     };
     let expires = expiry(member("expires_at"))?;
     let value = members.get("value").cloned().unwrap_or(Value::Null);
-    Ok((scope, Preference { value, confidence, expires }))
+    Ok((scope, Preference { value, confidence, expires, is_cached: false }))
 }
 
 /// The time in `expires_at`. The error has the member and its expected form.

@@ -180,7 +180,7 @@ type Statement<'a, K, V> = ((K, bool), (Timestamp, Sequence, &'a str, V, &'a str
 type PreferenceForm<'a> = Statement<
     'a,
     (&'a str, Option<&'a str>, Origin),
-    (ValueForm<'a>, Thousandths, Option<Timestamp>),
+    (ValueForm<'a>, Thousandths, Option<Timestamp>, bool),
 >;
 type GroupForm<'a> = Statement<'a, &'a str, Count<(&'a str, ValueForm<'a>)>>;
 type BookForm<'a> = ((bool, &'a str, System), Count<OrderForm>, Count<(Currency, Purchases)>, bool);

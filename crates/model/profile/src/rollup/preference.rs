@@ -1,10 +1,11 @@
 //! Preferences of a customer.
 
 use std::borrow::Cow;
+use std::cmp::Ordering;
 
 use serde::{Deserialize, Serialize};
 
-use super::Ranked;
+use super::{Entry, Ranked};
 use crate::{Thousandths, Timestamp, Value};
 
 /// The origin of a preference.
@@ -85,9 +86,15 @@ pub struct Preference {
     pub confidence: Thousandths,
     /// The time at which the preference expires.
     pub expires: Option<Timestamp>,
+    /// Whether it is from the cached traits of an SDK, and so only fills a gap.
+    pub is_cached: bool,
 }
 
-impl Ranked for Preference {}
+impl Ranked for Preference {
+    fn rank(entry: &Entry<Self>, other: &Entry<Self>) -> Ordering {
+        other.value.is_cached.cmp(&entry.value.is_cached).then_with(|| entry.by_time(other))
+    }
+}
 
 /// A topic or scope in the form in which its spellings are equal: in lower case, with one
 /// `_` between its words.

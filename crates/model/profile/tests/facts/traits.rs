@@ -138,3 +138,16 @@ fn the_spellings_of_a_standard_trait_have_one_value() {
     let profile = profile(&[message("identify", first)]);
     assert_eq!(profile.trait_named("given_name").unwrap().value.as_str(), Some("Ada"));
 }
+
+#[test]
+fn cached_preferences_only_fill_gaps() {
+    let stated = on(1, json!({"traits": {"preferences": {"diet": "vegan", "Shoe size": 40}}}));
+    let old = json!({"diet": "any", "shoe_size": 38, "store": "Ulm"});
+    let cached = on(2, json!({"context": {"traits": {"preferences": old}}}));
+    let form = on(3, json!({"traits": {"preferences": {"diet": ""}}}));
+    let messages = [("identify", stated), ("track", cached), ("identify", form)];
+    let profile = profile(&messages.map(|(kind, given)| message(kind, given)));
+    let held = profile.preferences(super::at("2025-02-01T00:00:00Z"));
+    let values: Json = held.iter().map(|held| held.entry.value.value.to_json()).collect();
+    assert_eq!(values, json!([40, "vegan", "Ulm"]));
+}
