@@ -264,7 +264,7 @@ impl ProfileText {
     fn story(&mut self, story: &StoryBody) {
         let calendar = &calendar();
         let mut text: String = story.matters.iter().map(|one| one.outline_in(calendar)).collect();
-        text.extend(story.subscriptions.iter().map(Outline::outline));
+        text.extend(story.subscriptions.iter().map(|one| one.outline_in(calendar)));
         text.extend(story.orders.iter().map(|one| one.outline_in(calendar)));
         text.extend(story.conversations.iter().map(|one| one.outline_in(calendar)));
         text.extend(story.events.iter().map(|one| one.outline_in(calendar)));

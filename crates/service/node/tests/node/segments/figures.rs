@@ -56,7 +56,7 @@ async fn revenue_has_the_days_of_its_zone_and_the_period_before() {
     assert_eq!((&local["value"], local.get("warnings")), (&json!(70), None));
     assert_eq!(
         local["previous"],
-        json!({"from": "2025-01-04", "to": "2025-01-31", "value": 20, "n": 1})
+        json!({"from": "2025-01-01", "to": "2025-01-31", "value": 20, "n": 1})
     );
     shop.node.shutdown().await;
 }
