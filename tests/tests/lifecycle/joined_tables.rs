@@ -94,3 +94,12 @@ async fn the_replies_of_a_chat_reach_the_customer_and_make_no_customer_of_their_
     let story = call(&server, line, Value::Null).await.to_string();
     assert!(story.contains("Which one is it?") && !story.contains("waitingSince"), "{story}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_days_of_orders_are_a_question_in_a_workspace_with_a_zone() {
+    let server = node_with(&[]).await;
+    let orders = "order_id,customer_id,order_date,total\n1,7,2026-03-01,9.50\n";
+    assert_eq!(preview(&server, orders)["questions"], json!([]));
+    call(&server, "PUT /v1/experience/settings", json!({"time_zone": "America/Los_Angeles"})).await;
+    assert_eq!(first_flag(&preview(&server, orders)), "America/Los_Angeles");
+}

@@ -1,4 +1,4 @@
-//! The guesses of a proposal that only the workspace can confirm: its logins and its purposes.
+//! The guesses of a proposal that only the workspace can confirm: logins, purposes and the zone.
 
 use acquaint_api::Service;
 
@@ -16,6 +16,7 @@ impl File {
         if self.questions().is_empty() {
             self.check_logins(service).await?;
             self.check_purposes(service).await?;
+            self.check_zone(service).await;
         }
         if let Some(proposal) = &mut self.proposal {
             let confirmed = &self.settings.new_ids;
@@ -26,6 +27,22 @@ impl File {
             targets::compare(proposal, service, &self.warnings).await;
         }
         Ok(())
+    }
+
+    /// Adds a question if UTC is assumed, and the workspace has another zone: west of Greenwich,
+    /// an order of 1 March would count for February.
+    async fn check_zone(&mut self, service: &dyn Service) {
+        let Some(proposal) = self.proposal.as_mut().filter(|one| one.assumes_zone) else { return };
+        // The warning on the assumption stays if the token cannot read the settings.
+        let Ok(experience) = service.experience().await else { return };
+        if let Some(zone) = experience.settings["time_zone"].as_str().filter(|zone| *zone != "UTC")
+        {
+            let reason = format!("the times have no offset, and the workspace is in `{zone}`");
+            let question = Question::new(reason)
+                .or(format!("`{zone}`"), [("--timezone", zone.to_owned())])
+                .or("UTC", [("--timezone", "UTC".to_owned())]);
+            proposal.questions.push(question.or_text("--timezone", "", "ZONE"));
+        }
     }
 
     /// Adds a question if the guessed logins are those of other people.

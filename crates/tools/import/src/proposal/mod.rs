@@ -66,6 +66,8 @@ pub struct Proposal {
     pub(crate) ids: Vec<IdColumn>,
     /// Whether the first question is which column identifies the customer.
     pub(crate) lacks_identifier: bool,
+    /// Whether the events get their times from a zone that nobody has named.
+    pub(crate) assumes_zone: bool,
 }
 
 /// A column with its target.
@@ -165,7 +167,7 @@ impl Proposal {
         }
         planner.check();
         let of_kind = kinds::question(&kinds, planner.doubt.take());
-        let mut proposal = planner.finish(given);
+        let mut proposal = planner.finish(given, is_guess);
         if let Some(question) = of_kind {
             // The other questions depend on its answer.
             (proposal.kind, proposal.questions) = (None, vec![question]);
@@ -287,7 +289,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn finish(mut self, given: &Mapping<'_>) -> Proposal {
+    fn finish(mut self, given: &Mapping<'_>, is_zone_guessed: bool) -> Proposal {
         // One set of flags serves several files, also those without numbers or dates.
         if !self.has_any(Target::is_number) {
             self.formats.decimal = None;
@@ -306,6 +308,7 @@ impl<'a> Planner<'a> {
         let new = columns.filter_map(|((column, target), is_given)| {
             Some(Assignment::new(&column.key, &target.filter(|_| !is_given)?))
         });
+        let assumes_zone = is_zone_guessed && self.kind != Kind::Contacts;
         let Self { constants, formats, questions, .. } = self;
         Proposal {
             kind,
@@ -318,6 +321,7 @@ impl<'a> Planner<'a> {
             login,
             ids,
             lacks_identifier,
+            assumes_zone,
         }
     }
 }
