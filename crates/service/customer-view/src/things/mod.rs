@@ -20,7 +20,7 @@ use acquaint_profile::{Day, IdentifierId, StrandId, Strength};
 use acquaint_storage::row::{AddedInteractions, InteractionRow, NotableRow};
 use acquaint_storage::{Key, KeyRange, Order, Read, RollupId};
 
-use self::thing::{HOLDERS_MAX, Thing};
+use self::thing::{HOLDERS_MAX, Thing, ThingMessage};
 use crate::fold::extent::{Part, extent};
 use crate::fold::kept::TimelinePosition;
 use crate::fold::{after, astray};
@@ -33,6 +33,10 @@ const PAGE_ROWS: usize = 256;
 const ROW_BYTES: usize = 128;
 /// The anchors of a changed thing whose customers are reported.
 const REPORTED_ANCHORS_MAX: usize = 1_024;
+
+type ProfileId = acquaint_identity::IdentifierId;
+/// The messages about a thing, by their customers.
+type Holders = BTreeMap<ProfileId, BTreeSet<TimelinePosition>>;
 
 /// A thing that has steps, or an order that can move.
 pub struct Held {
@@ -225,27 +229,49 @@ impl ReadContext<'_> {
     }
 
     /// The profile ids of the customers who have a message about a thing.
-    pub fn holders_of(
+    pub fn holders_of(&self, thing: IdentifierId) -> Result<BTreeSet<ProfileId>, Error> {
+        Ok(self.with_holders(thing)?.1.into_keys().collect())
+    }
+
+    /// The steps of a thing that belong to exactly one customer, each with the profile id.
+    pub fn owners_of_steps(
         &self,
         thing: IdentifierId,
-    ) -> Result<BTreeSet<acquaint_identity::IdentifierId>, Error> {
+    ) -> Result<BTreeMap<TimelinePosition, ProfileId>, Error> {
+        let (thing, holders) = self.with_holders(thing)?;
+        let mut owners: BTreeMap<TimelinePosition, Option<ProfileId>> = BTreeMap::new();
+        // The steps of an id with more reach nobody.
+        if holders.len() <= HOLDERS_MAX {
+            for (id, own) in holders {
+                for step in thing.steps_of(&own) {
+                    owners.entry(step.position).and_modify(|one| *one = None).or_insert(Some(id));
+                }
+            }
+        }
+        Ok(owners.into_iter().filter_map(|(position, id)| Some((position, id?))).collect())
+    }
+
+    /// A thing, and the messages about it by the profile ids of their customers.
+    fn with_holders(&self, thing: IdentifierId) -> Result<(Thing, Holders), Error> {
         let (spent, mut rows_left) = (self.view.spent(), self.part_bytes_max / ROW_BYTES);
         let mut anchors = BTreeSet::new();
         let thing = Thing::read(self, thing, &mut rows_left, |one| {
             anchors.insert(one.anchor);
             anchors.len() >= REPORTED_ANCHORS_MAX
         })?;
-        let mut messages = [thing.holders, thing.former].concat();
-        // An anchor changes hands by day.
+        let mut messages = Vec::from_iter(thing.holders.iter().chain(&thing.former).copied());
         messages.sort_unstable_by_key(|one| (one.anchor, one.position));
-        messages.dedup_by_key(|one| (one.anchor, one.position.0.day()));
-        let (mut attribution, mut holders) = (Attribution::default(), BTreeSet::new());
-        for message in messages {
-            let (strand, day) = (message.row(self)?.strand, message.position.0.day());
-            holders.extend(attribution.of(self, message.anchor, strand, day)?);
+        let (mut attribution, mut holders) = (Attribution::default(), Holders::new());
+        // An anchor changes hands by day.
+        let place = |one: &ThingMessage| (one.anchor, one.position.0.day());
+        for of_day in messages.chunk_by(|a, b| place(a) == place(b)) {
+            let (anchor, day) = place(&of_day[0]);
+            if let Some(id) = attribution.of(self, anchor, of_day[0].row(self)?.strand, day)? {
+                holders.entry(id).or_default().extend(of_day.iter().map(|one| one.position));
+            }
             self.view.refund(self.view.spent() - spent);
         }
         self.view.refund(self.view.spent() - spent);
-        Ok(holders)
+        Ok((thing, holders))
     }
 }

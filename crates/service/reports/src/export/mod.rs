@@ -27,9 +27,11 @@ use std::ops::ControlFlow;
 
 use acquaint_access::{Disclosed, now};
 use acquaint_api::profiles::{ExportLine, WithheldBody};
-use acquaint_customer_view::{Attribution, ReadContext, identifiers, profile_id};
+use acquaint_customer_view::{Attribution, ReadContext, TimelinePosition, identifiers, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, KeyId};
+use acquaint_profile::Interaction;
+use acquaint_profile::reading::{Reading, ThingEntry};
 use acquaint_query::LookupOptions;
 use acquaint_query::render::{self, ProfileJson, ProfileLine};
 use acquaint_storage::row::InteractionRow;
@@ -154,7 +156,7 @@ fn interaction<'c>(
     key: &[u8],
     row: &[u8],
 ) -> Result<(), Ended> {
-    let Key::Interaction { anchor, time, .. } = Key::decode(key)? else {
+    let Key::Interaction { anchor, time, row: id, .. } = Key::decode(key)? else {
         return Err(Error::Inconsistent("unexpected key among the interactions".into()).into());
     };
     let row: InteractionRow = codec::decode(row)?;
@@ -162,7 +164,11 @@ fn interaction<'c>(
     if row.interaction.is_taken_back() && context.disclosure().restriction().is_some() {
         return Ok(());
     }
-    let owner = customers.owners.of(context, anchor, row.strand, time.day())?;
+    let owner = if row.interaction.is_by_id() {
+        customers.of_step(context, &row.interaction, (time, id))?
+    } else {
+        customers.owners.of(context, anchor, row.strand, time.day())?
+    };
     let disclosed = customers.disclosed(context, owner)?;
     if !disclosed.shows(&row.interaction) {
         return Ok(());
@@ -174,11 +180,29 @@ fn interaction<'c>(
 #[derive(Default)]
 struct Customers<'c> {
     owners: Attribution,
+    /// The thing of the last step, and the customers of its steps, which are adjacent.
+    thing: Option<acquaint_profile::IdentifierId>,
+    of_steps: BTreeMap<TimelinePosition, IdentifierId>,
     cached: BTreeMap<Option<IdentifierId>, Disclosed<'c>>,
     cached_bytes: usize,
 }
 
 impl<'c> Customers<'c> {
+    /// The profile id of a step that names nobody, if it belongs to exactly one customer.
+    fn of_step(
+        &mut self,
+        context: &ReadContext<'_>,
+        step: &Interaction,
+        position: TimelinePosition,
+    ) -> Result<Option<IdentifierId>, Error> {
+        let entries = Reading::of(step, &context.workspace.story.aliases).things();
+        let Some(thing) = entries.first().map(ThingEntry::thing) else { return Ok(None) };
+        if self.thing.replace(thing) != Some(thing) {
+            self.of_steps = context.owners_of_steps(thing)?;
+        }
+        Ok(self.of_steps.get(&position).copied())
+    }
+
     /// The visible data of the profile with this id, as in its timeline.
     fn disclosed(
         &mut self,

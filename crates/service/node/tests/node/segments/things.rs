@@ -255,6 +255,9 @@ async fn the_step_of_an_order_counts_once_or_not_at_all() {
     assert!(events(&shop.service, "ada").await.starts_with("Order Cancelled, Order Refunded"));
     assert_eq!(events(&shop.service, "cy").await, "Order Shipped", "she has only got the parcel");
     assert_eq!(ambiguous_ids(&shop).await, None);
+    let (lines, ada) = (export(&shop).await, shop.id("ada").await);
+    let is_refund = |line: &&str| line.starts_with("{\"interaction") && line.contains("Refunded");
+    assert!(lines.lines().find(is_refund).unwrap().contains(&ada), "{lines}");
 
     shop.send(&[order("bob", 1, 30)]).await;
     assert_eq!([money(&shop, "ada").await, money(&shop, "bob").await], [[50, 0], [30, 0]]);
