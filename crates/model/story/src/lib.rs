@@ -22,7 +22,6 @@ mod opt_out;
 mod order;
 mod own_words;
 mod report;
-mod series;
 mod story;
 mod subscription;
 mod text;

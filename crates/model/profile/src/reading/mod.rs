@@ -40,11 +40,14 @@ pub use role::{
 };
 pub use side::{SIDES, Side};
 pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
-pub use system::{System, is_unique};
+pub use system::System;
 pub use text::readable;
 pub use thing::{Fingerprint, ThingEntry, Tie, is_name_of_thing};
 
 use crate::{Inference, Interaction, Trust, Value};
+
+/// The length from which an id is taken as unique in all systems.
+const UNIQUE_ID_CHARS_MIN: usize = 16;
 
 /// A part of the index of notable interactions. Each has its own limits, so that many of one kind
 /// hide none of another.
@@ -168,6 +171,11 @@ pub fn id_of(value: &Value) -> Option<Cow<'_, str>> {
         Value::String(text) | Value::Decimal(text) => id_in(text).map(Cow::Borrowed),
         _ => None,
     }
+}
+
+/// Whether an id is too long for two systems to give it out. Two help desks both have a ticket 7.
+pub fn is_unique(id: &str) -> bool {
+    id.chars().count() >= UNIQUE_ID_CHARS_MIN
 }
 
 /// A text without its leading `#`, unless it is a placeholder such as `undefined`.

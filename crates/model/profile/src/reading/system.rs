@@ -8,8 +8,6 @@ use super::Reading;
 
 /// The property by which a server names the system of the ids in a message.
 const ID_SYSTEM: &str = "id_system";
-/// The length from which an id is taken as unique in all systems.
-const UNIQUE_ID_CHARS_MIN: usize = 16;
 
 /// What a message says about the system of its ids.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -44,9 +42,4 @@ impl<'a> Reading<'a> {
         let named = self.id(&[ID_SYSTEM]).filter(|_| !self.is_public());
         named.unwrap_or_else(|| self.interaction.source.as_str().into())
     }
-}
-
-/// Whether an id is too long for two systems to give it out. Two help desks both have a ticket 7.
-pub fn is_unique(id: &str) -> bool {
-    id.chars().count() >= UNIQUE_ID_CHARS_MIN
 }

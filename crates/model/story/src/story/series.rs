@@ -10,7 +10,7 @@ use acquaint_profile::system::{Likeness, Mention, series};
 use crate::Report;
 
 /// Gives each of these sorted reports the series of its id.
-pub(crate) fn number(reports: &mut [Report]) {
+pub(super) fn number(reports: &mut [Report]) {
     let mut by_id: BTreeMap<(bool, &str), Vec<usize>> = BTreeMap::new();
     for (place, report) in reports.iter().enumerate() {
         let is_ticket = matches!(report.role, Role::Matter(MatterKind::Ticket, _));

@@ -1,11 +1,13 @@
 //! Joins reports to a story.
 
+mod series;
+
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
 use crate::{
     Conversation, Matter, OptOut, Order, Report, Subscription, Unclaimed, conversation, matter,
-    opt_out, order, series, subscription, waiting,
+    opt_out, order, subscription, waiting,
 };
 
 /// The story of a customer. Each list has its latest change first.
