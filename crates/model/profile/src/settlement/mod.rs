@@ -197,12 +197,15 @@ impl Settlement {
     }
 
     fn refund(&mut self, entries: &[Sent<'_>], prices: &[(u32, Money)]) {
-        let (mut ids, mut by_sender, mut taken) =
-            (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
         let restated = latest_statements(entries);
-        for (sender, entry) in entries {
+        let amounts = Vec::from_iter(entries.iter().map(|&(sender, entry)| {
             let latest = entry.refund.and_then(|id| restated.get(&(author(sender), id)).copied());
-            let amount = latest.unwrap_or(entry).refunded(prices);
+            latest.unwrap_or(entry).refunded(prices)
+        }));
+        let mut ids = parts_of_sums(entries, &amounts);
+        let mut by_sender = BTreeMap::new();
+        let mut taken = BTreeMap::new();
+        for ((sender, entry), amount) in entries.iter().zip(amounts) {
             let own: &mut u32 = by_sender.entry((*sender, amount)).or_default();
             let all: &mut u32 = taken.entry(amount).or_default();
             *own += 1;
@@ -270,6 +273,32 @@ fn latest_statements<'e>(
         }
     }
     latest
+}
+
+/// The ids of the sorted refunds that an imported sum has already. An export has the sum of an
+/// order's refunds under the id of the first. If a connector reports this first one as 10 and the
+/// sum is 25, its next refunds are the other 15.
+fn parts_of_sums(refunds: &[Sent<'_>], amounts: &[Option<Money>]) -> BTreeSet<u64> {
+    let mut known = BTreeSet::new();
+    let mut sums: BTreeMap<u64, i128> = BTreeMap::new();
+    let mut rests: BTreeMap<&Sender, i128> = BTreeMap::new();
+    let mut parts = BTreeSet::new();
+    for (&(sender, entry), amount) in refunds.iter().zip(amounts) {
+        let Some((id, Money(amount))) = entry.refund.zip(*amount) else { continue };
+        let is_new = known.insert(id);
+        if author(sender).is_none() {
+            sums.extend(is_new.then_some((id, amount)));
+        } else if let Some(sum) = sums.get(&id) {
+            rests.entry(sender).or_insert(sum - amount);
+        } else if let Some(rest) = rests.get_mut(sender)
+            && is_new
+            && amount <= *rest
+        {
+            *rest -= amount;
+            parts.insert(id);
+        }
+    }
+    parts
 }
 
 /// The rank of the leading sender.
