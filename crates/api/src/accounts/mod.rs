@@ -101,6 +101,9 @@ pub struct AccountBody {
     pub withheld: Vec<WithheldBody>,
     /// Whether this node has not derived the account from all its messages yet.
     pub pending: bool,
+    /// In the response for one account, the time zone of the workspace, unless it is UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
 }
 
 /// The message that has given a trait of an account its value.

@@ -109,7 +109,7 @@ pub struct SentimentBody {
     pub last: SentimentPoint,
 }
 
-/// The days with interactions, in UTC.
+/// The days with a visit, in the time zone of the workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ActiveDaysBody {

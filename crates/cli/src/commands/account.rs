@@ -5,7 +5,7 @@ use clap::{Args, Subcommand};
 
 use crate::connect::Reader;
 use crate::exit::Exit;
-use crate::terminal::{account_text, accounts_text};
+use crate::terminal::{account_text, accounts_text, show_times_in};
 
 /// The arguments of `account`.
 #[derive(Debug, Args)]
@@ -71,6 +71,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         Command::Show(Show { id, open, limit, page, reader }) => {
             let (client, at, output) = reader.open()?;
             let account = client.account(&id, &AccountQuery { open, limit, page }, &at).await?;
+            show_times_in(account.time_zone.as_deref());
             output.print(&account, account_text)
         }
     }

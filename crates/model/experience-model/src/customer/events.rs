@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{OrderStep, Role};
-use acquaint_profile::{Day, Profile, Timestamp};
 use acquaint_story::Story;
 
 use super::event::PAYMENTS;
 use super::questionnaire::keep_last_answers;
 use super::{Event, History};
-use crate::Zone;
 
 /// The name of all placed orders, also of cancelled and unpaid ones: each ends a cart. No condition
 /// can have this name, because it is not plain.
@@ -75,18 +74,4 @@ pub(super) fn payments(by_name: &ByName<'_>) -> Vec<Timestamp> {
         }
     }
     times
-}
-
-/// The starts of the days with a visit. The profile adds the UTC days that the events lack.
-pub(super) fn active_days(profile: &Profile, history: &History, zone: &Zone) -> Vec<Timestamp> {
-    let (stored, seen) = (profile.rollup.active_days.iter(), profile.rollup.seen);
-    if zone.is_utc() {
-        return stored.map(Day::start).collect();
-    }
-    let visits = history.events().filter(|event| event.is_visit).map(|event| event.time);
-    let visits = Vec::from_iter(visits.chain(seen.last));
-    let covered = BTreeSet::from_iter(visits.iter().map(|time| time.day()));
-    let mut days = BTreeSet::from_iter(stored.filter(|day| !covered.contains(day)));
-    days.extend(visits.into_iter().map(|time| zone.day(time)));
-    days.into_iter().map(|day| zone.start(day)).collect()
 }

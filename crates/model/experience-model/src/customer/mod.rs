@@ -105,6 +105,7 @@ impl<'a> Customer<'a> {
         let story = Story::of(history.reports().cloned().collect(), &profile.order_rules(rules));
         let (events, by_name) = events::counted(history, &story);
         let totals = profile.orders(rules).into_iter();
+        let zone = definitions.settings.zone();
         let mut customer = Self {
             profile,
             identifiers,
@@ -126,7 +127,12 @@ impl<'a> Customer<'a> {
                 .map(|one| one.time)
                 .collect(),
             events,
-            active_days: events::active_days(profile, history, definitions.settings.zone()),
+            active_days: profile
+                .rollup
+                .active_days
+                .in_zone(zone)
+                .map(|day| zone.start(day))
+                .collect(),
             purchases: Vec::new(),
             totals: ranked(totals.map(|(currency, orders)| (currency, orders.counted))),
             cases: Vec::new(),

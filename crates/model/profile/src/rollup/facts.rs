@@ -35,7 +35,7 @@ pub(super) fn of(interaction: &Interaction) -> Rollup {
     rollup.seen = once;
     rollup.channels.add(interaction.channel.clone(), &once);
     rollup.kinds.add(interaction.kind, &once);
-    rollup.active_days.insert(interaction.time.day());
+    rollup.active_days.insert(interaction.time);
     rollup.last_alias = LastAlias::of(interaction);
 
     let mut facts = Facts { interaction, rollup, not_taken: Vec::new(), takes: true };

@@ -109,7 +109,13 @@ pub(super) fn one(
     };
     let members = Members { account: &id, is_open: query.open, start: &start, rows_max: ROWS_MAX };
     let rest = members.for_each(context, rows, |id, _| page.add(|| members.body(context, id)))?;
-    Ok(AccountBody { members: page.items, next: rest.map(|rest| list.token(&rest)), ..body })
+    let time_zone = crate::render::time_zone::time_zone(context).map(str::to_owned);
+    Ok(AccountBody {
+        time_zone,
+        members: page.items,
+        next: rest.map(|rest| list.token(&rest)),
+        ..body
+    })
 }
 
 pub(super) fn list(

@@ -5,6 +5,7 @@
 //!   [`Disclosed`](acquaint_access::Disclosed) customer.
 
 pub(crate) mod accounts;
+mod active_days;
 mod computed;
 mod evaluated;
 pub(crate) mod experience;

@@ -12,14 +12,15 @@ use acquaint_api::story::StoryBody;
 use acquaint_customer_view::{Claimants, Folded, ReadContext};
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
-use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
+use acquaint_profile::{IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
+use super::active_days::ActiveDays;
 use super::evaluated::ExperienceJson;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
-use super::time_zone::time_zone;
+use super::time_zone::{time_zone, zone};
 use crate::options::LookupOptions;
 
 /// The members of a lookup that say how far it can be relied on. See [`ProfileBody`].
@@ -227,7 +228,10 @@ impl ProfileJson<'_> {
             map.serialize_entry("sentiment", &sentiment)?;
         }
         if self.wants(Section::ActiveDays) {
-            map.serialize_entry("activeDays", &ActiveDays(self))?;
+            map.serialize_entry(
+                "activeDays",
+                &ActiveDays(&rollup.active_days, zone(self.context)),
+            )?;
         }
         Ok(())
     }
@@ -470,24 +474,6 @@ impl Serialize for Point<'_> {
         map.serialize_entry("score", &number(entry.value))?;
         map.serialize_entry("time", &Text(entry.time))?;
         map.serialize_entry("messageId", &disclosed.message_id(entry.message_id.as_str()))?;
-        map.end()
-    }
-}
-
-struct ActiveDays<'a>(&'a ProfileJson<'a>);
-
-impl Serialize for ActiveDays<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let days = &self.0.folded.profile.rollup.active_days;
-        let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("count", &u64::from(days.count()))?;
-        let date = |day: Option<Day>| day.map(Text);
-        if let Some(first) = date(days.iter().next()) {
-            map.serialize_entry("first", &first)?;
-        }
-        if let Some(last) = date(days.iter().next_back()) {
-            map.serialize_entry("last", &last)?;
-        }
         map.end()
     }
 }

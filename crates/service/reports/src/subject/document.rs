@@ -3,6 +3,7 @@
 use acquaint_access::now;
 use acquaint_api::profiles::{SubjectFormat, SubjectSummaryBody};
 use acquaint_customer_view::unwritten;
+use acquaint_profile::Zone;
 use serde::Serialize;
 
 use super::others::Others;
@@ -31,6 +32,7 @@ pub(super) struct Document<'a, 'c> {
     chunks: &'a mut Chunks<'c>,
     others: &'a Others<'a>,
     format: SubjectFormat,
+    zone: Zone,
     section: Section,
     has_items: bool,
 }
@@ -40,12 +42,13 @@ impl<'a, 'c> Document<'a, 'c> {
         chunks: &'a mut Chunks<'c>,
         others: &'a Others<'a>,
         format: SubjectFormat,
+        zone: Zone,
     ) -> Result<Self, Ended> {
         chunks.text(&match format {
             SubjectFormat::Json => format!("{{\"time\":\"{}\"", now()),
-            SubjectFormat::Html => page::head(&now().to_string()).0,
+            SubjectFormat::Html => page::head(&now().to_string(), &zone).0,
         })?;
-        Ok(Self { chunks, others, format, section: Section::Profile, has_items: false })
+        Ok(Self { chunks, others, format, zone, section: Section::Profile, has_items: false })
     }
 
     pub(super) fn section(&mut self, section: Section) -> Result<(), Ended> {
@@ -63,7 +66,9 @@ impl<'a, 'c> Document<'a, 'c> {
         let comma = if std::mem::replace(&mut self.has_items, true) { "," } else { "" };
         self.chunks.text(&match self.format {
             SubjectFormat::Json => format!("{comma}\n{item}"),
-            SubjectFormat::Html => page::item(self.section, &item).map_err(unwritten)?.0 + "\n",
+            SubjectFormat::Html => {
+                page::item(self.section, &item, &self.zone).map_err(unwritten)?.0 + "\n"
+            }
         })
     }
 

@@ -82,10 +82,12 @@ impl Reports {
             let others = Others::of(context, person)?;
             // This fails only if the request is gone.
             let _ = find.send(());
-            let done = Document::begin(&mut chunks, &others, query.format).and_then(|document| {
-                let (others, with_inferred) = (&others, query.inferred);
-                Export { context, person, others, document, with_inferred }.write(with_audit)
-            });
+            let zone = render::time_zone::zone(context).clone();
+            let done =
+                Document::begin(&mut chunks, &others, query.format, zone).and_then(|document| {
+                    let (others, with_inferred) = (&others, query.inferred);
+                    Export { context, person, others, document, with_inferred }.write(with_audit)
+                });
             chunks.end(done)
         };
         let mut chunks = self.stream(caller, operation, self.export_times(), write).await?;

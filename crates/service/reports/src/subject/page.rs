@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::profiles::{IdentifierBody, SubjectSummaryBody};
+use acquaint_profile::Zone;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde_json::value::RawValue;
 use serde_json::{Result, from_str};
@@ -53,7 +54,7 @@ const LEADING: [&str; 9] =
 
 type Members<'a> = BTreeMap<String, &'a RawValue>;
 
-pub(super) fn head(time: &str) -> Markup {
+pub(super) fn head(time: &str, zone: &Zone) -> Markup {
     html! {
         (DOCTYPE) (PreEscaped("<html lang=\"en\">"))
         head {
@@ -67,7 +68,7 @@ pub(super) fn head(time: &str) -> Markup {
         (PreEscaped("<body><main>"))
         h1 { "Your data" }
         p {
-            "This is a copy of our customer records about you, as of " (text(time)) ". "
+            "This is a copy of our customer records about you, as of " (text(time, zone)) ". "
             "The mark *** replaces a detail of another person. The copy ends with a summary."
         }
         nav {
@@ -97,10 +98,10 @@ fn titles(section: Section) -> (&'static str, &'static str) {
     }
 }
 
-pub(super) fn item(section: Section, json: &str) -> Result<Markup> {
+pub(super) fn item(section: Section, json: &str, zone: &Zone) -> Result<Markup> {
     let mut members: Members<'_> = from_str(json)?;
     if section == Section::Profile {
-        return profile(members);
+        return profile(members, zone);
     }
     let title = ["event", "type", "name", "segment", "action"];
     let title = title.into_iter().find_map(|name| members.remove(name));
@@ -109,10 +110,10 @@ pub(super) fn item(section: Section, json: &str) -> Result<Markup> {
         article {
             h3 {
                 @for (number, part) in parts.enumerate() {
-                    @if number > 0 { ", " } (value(part, false)?)
+                    @if number > 0 { ", " } (value(part, zone, false)?)
                 }
             }
-            (list(members, false)?)
+            (list(members, zone, false)?)
         }
     })
 }
@@ -127,7 +128,7 @@ pub(super) fn end(summary: &SubjectSummaryBody) -> Markup {
     }
 }
 
-fn profile(mut members: Members<'_>) -> Result<Markup> {
+fn profile(mut members: Members<'_>, zone: &Zone) -> Result<Markup> {
     let identifiers: Vec<IdentifierBody> =
         from_str(members.remove("identifiers").map_or("[]", RawValue::get))?;
     Ok(html! {
@@ -135,20 +136,20 @@ fn profile(mut members: Members<'_>) -> Result<Markup> {
             h3 { "How we recognise you" }
             dl {
                 @for one in &identifiers {
-                    div { dt { (words(&one.namespace)) } dd { (text(&one.value)) } }
+                    div { dt { (words(&one.namespace)) } dd { (text(&one.value, zone)) } }
                 }
             }
         }
         @for (name, title) in PROFILE {
             @if let Some(member) = members.remove(name).filter(|one| !is_empty(one)) {
-                article { h3 { (title) } (value(member, SENT.contains(&name))?) }
+                article { h3 { (title) } (value(member, zone, SENT.contains(&name))?) }
             }
         }
-        article { h3 { "Technical details" } (list(members, false)?) }
+        article { h3 { "Technical details" } (list(members, zone, false)?) }
     })
 }
 
-fn list(members: Members<'_>, is_sent: bool) -> Result<Markup> {
+fn list(members: Members<'_>, zone: &Zone, is_sent: bool) -> Result<Markup> {
     let mut members = Vec::from_iter(members);
     members.sort_by_key(|(name, _)| LEADING.iter().take_while(|first| **first != name).count());
     Ok(html! {
@@ -156,24 +157,24 @@ fn list(members: Members<'_>, is_sent: bool) -> Result<Markup> {
             @for (name, member) in members.iter().filter(|(_, one)| is_sent || !is_empty(one)) {
                 div {
                     dt { bdi { @if is_sent { (name) } @else { (words(name)) } } }
-                    dd { (value(member, is_sent || SENT.contains(&name.as_str()))?) }
+                    dd { (value(member, zone, is_sent || SENT.contains(&name.as_str()))?) }
                 }
             }
         }
     })
 }
 
-fn value(json: &RawValue, is_sent: bool) -> Result<Markup> {
+fn value(json: &RawValue, zone: &Zone, is_sent: bool) -> Result<Markup> {
     let raw = json.get();
     Ok(match raw.chars().next() {
         _ if is_empty(json) => html! { "none" },
-        Some('{') => list(from_str(raw)?, is_sent)?,
+        Some('{') => list(from_str(raw)?, zone, is_sent)?,
         Some('[') => {
             let items: Vec<&RawValue> = from_str(raw)?;
-            html! { ul { @for item in items { li { (value(item, is_sent)?) } } } }
+            html! { ul { @for item in items { li { (value(item, zone, is_sent)?) } } } }
         }
         Some('"') if is_sent => html! { bdi { (from_str::<String>(raw)?) } },
-        Some('"') => text(&from_str::<String>(raw)?),
+        Some('"') => text(&from_str::<String>(raw)?, zone),
         Some('t') => html! { "yes" },
         Some('f') => html! { "no" },
         _ => html! { (raw) },
@@ -184,9 +185,12 @@ fn is_empty(json: &RawValue) -> bool {
     ["{}", "[]", "null"].contains(&json.get())
 }
 
-fn text(text: &str) -> Markup {
+fn text(text: &str, zone: &Zone) -> Markup {
     match text.parse::<jiff::Timestamp>() {
-        Ok(time) => html! { time datetime=(text) { (time.strftime("%-d %B %Y, %H:%M:%S UTC")) } },
+        Ok(time) => {
+            let local = time.to_zoned_datetime(zone.rules());
+            html! { time datetime=(text) { (local.strftime("%-d %B %Y, %H:%M:%S %Z")) } }
+        }
         Err(_) => html! { bdi { (text) } },
     }
 }
