@@ -78,3 +78,25 @@ fn a_claimed_task_ends_like_any_other() {
         assert_eq!(tasks(&sent).map(|all| all.len()), [0; 3]);
     }
 }
+
+#[test]
+fn a_profile_has_no_group_that_the_customer_has_left() {
+    use acquaint_profile::reading::{Aliases, Reading};
+    use acquaint_profile::{Interaction, Kind, Rollup, fold};
+
+    let join = |time, id: &str| Interaction { kind: Kind::Group, ..event(time, id) };
+    let sent = [
+        join(NOW - 5, "acme"),
+        join(NOW - 4, "bolt"),
+        message(NOW - 3, "Account Removed User", json!({"group_id": "acme"})),
+        event(NOW - 2, "Account Removed User"),
+        join(NOW - 1, "acme"),
+    ];
+    let aliases = Aliases::default();
+    let rollup = |one: &Interaction| Rollup::of(one).with_story(&Reading::of(one, &aliases));
+    let groups = [2, 3, 4, 5].map(|count| {
+        let profile = fold(sent[..count].iter().map(rollup));
+        Vec::from_iter(profile.groups().map(|(id, _)| id)).join(" ")
+    });
+    assert_eq!(groups, ["acme bolt", "bolt", "", "acme"]);
+}

@@ -86,9 +86,16 @@ impl Profile {
         self.traits().find(|(own, _)| is_named(own)).map(|(_, entry)| entry)
     }
 
-    /// The groups by id, with their traits.
+    /// The groups by id, with their traits, without those that the customer has left since.
     pub fn groups(&self) -> impl Iterator<Item = (&str, &Entry<Map>)> {
-        self.rollup.groups.in_force().map(|held| (held.subject.as_str(), held.entry))
+        let all = self.rollup.groups.in_force().map(|held| (held.subject.as_str(), held.entry));
+        all.filter(|(id, joined)| {
+            !self.rollup.removals.entries.iter().any(|(key, left)| {
+                (key.subject.is_empty() || key.subject == *id)
+                    && (left.time, left.sequence.instant())
+                        >= (joined.time, joined.sequence.instant())
+            })
+        })
     }
 
     /// The next time after `at` at which a preference or a consent expires. Until then both stay

@@ -28,6 +28,7 @@ impl Content {
         }
         if stated.contains(FactSections::GROUPS) {
             let since = before.groups.repeated_since(&own.groups);
+            let since = since.filter(|_| own.removals.entries.is_empty());
             note(FactSections::GROUPS, &mut self.repeated.groups_since, since);
         }
         self.sections = earlier.with(stated);
@@ -50,6 +51,7 @@ fn sections(rollup: &Rollup) -> FactSections {
         (!rollup.consents.entries.is_empty(), FactSections::CONSENTS),
         (!rollup.events.entries.is_empty(), FactSections::EVENTS),
         (!rollup.groups.entries.is_empty(), FactSections::GROUPS),
+        (!rollup.removals.entries.is_empty(), FactSections::GROUPS),
         (has_orders, FactSections::ORDERS),
         (!rollup.surveys.entries.is_empty(), FactSections::SURVEYS),
         (rollup.sentiment.count > 0, FactSections::SENTIMENT),

@@ -1,7 +1,9 @@
 //! The event by which a customer leaves an account.
 
 use super::{Aliases, Reading, id_of};
-use crate::Value;
+use crate::{Kind, Value};
+
+const REMOVAL: &str = "account_removed_user";
 
 /// The member of the context that names the account.
 pub const ACCOUNT_IN_CONTEXT: &str = "groupId";
@@ -11,11 +13,16 @@ pub const ACCOUNT_IDS: &[&str] = &["group_id", "account_id"];
 impl Aliases {
     /// Whether an event with this name ends the membership in an account.
     pub fn is_removal(&self, name: &str) -> bool {
-        self.event(name) == "account_removed_user"
+        self.event(name) == REMOVAL
     }
 }
 
 impl Reading<'_> {
+    /// Whether it ends the membership in an account.
+    pub(crate) fn is_removal(&self) -> bool {
+        self.interaction.kind == Kind::Track && self.event == REMOVAL
+    }
+
     /// The id of the account that an event names.
     pub fn account_id(&self) -> Option<String> {
         let in_context = self.interaction.context.get(ACCOUNT_IN_CONTEXT);

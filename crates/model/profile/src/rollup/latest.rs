@@ -81,6 +81,8 @@ impl Ranked for Value {
 
 impl Ranked for Map {}
 
+impl Ranked for bool {}
+
 /// The key of an entry: its subject, and whether a public key sent it.
 ///
 /// The statements of public keys have entries of their own, so they never replace a trusted one.

@@ -118,7 +118,7 @@ pub struct Rollup {
     pub surveys: Sample<SurveyType, Scores, SURVEYS_MAX>,
     /// Sentiment scores, from −1 to 1.
     pub sentiment: Scores,
-    /// The UTC days with at least one interaction.
+    /// The days with a visit.
     pub active_days: Days,
     /// The part for the story.
     pub story: StorySum,
@@ -126,6 +126,8 @@ pub struct Rollup {
     pub decisions: Decisions,
     /// The latest change of the login.
     pub last_alias: Option<LastAlias>,
+    /// The latest removal from each group by a server. One from all groups has the empty id.
+    pub removals: Latest<String, bool, GROUPS_MAX>,
 }
 
 impl Rollup {
@@ -211,6 +213,7 @@ impl Monoid for Rollup {
             story: StorySum::empty(),
             decisions: Decisions::empty(),
             last_alias: None,
+            removals: Latest::empty(),
         }
     }
 
@@ -223,6 +226,7 @@ impl Monoid for Rollup {
         self.preferences.merge(&other.preferences);
         self.consents.merge(&other.consents);
         self.groups.merge(&other.groups);
+        self.removals.merge(&other.removals);
         self.purchases.merge(&other.purchases);
         self.claimed_purchases.merge(&other.claimed_purchases);
         self.surveys.merge(&other.surveys);
@@ -244,6 +248,7 @@ impl Monoid for Rollup {
         self.preferences.absorb(other.preferences);
         self.consents.absorb(other.consents);
         self.groups.absorb(other.groups);
+        self.removals.absorb(other.removals);
         self.purchases.absorb(other.purchases);
         self.claimed_purchases.absorb(other.claimed_purchases);
         self.surveys.absorb(other.surveys);

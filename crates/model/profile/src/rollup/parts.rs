@@ -153,6 +153,7 @@ impl PartReader {
             story: self.story(fields)?,
             decisions: fields.next()?,
             last_alias: fields.next()?,
+            removals: fields.next()?,
         })
     }
 

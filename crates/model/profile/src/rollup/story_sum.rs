@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Days, OrderBook, Rollup, facts};
+use super::{Days, Entry, OrderBook, Rollup, StatementKey, facts};
 use crate::reading::{Reading, Role};
-use crate::{Interaction, Monoid};
+use crate::{Interaction, Monoid, Trust};
 
 /// The properties that surveys and sentiment are read from.
 const SCORES: [&str; 3] = ["survey", "score", "sentiment"];
@@ -27,6 +27,13 @@ impl Rollup {
             return self;
         }
         self.story.ledger = OrderBook::of(reading);
+        if reading.is_removal() && reading.interaction.trust == Trust::Server {
+            let subject = reading.account_id().unwrap_or_default();
+            let entry = Entry::of(reading.interaction, true);
+            if subject.len() <= Interaction::EVENT_BYTES_MAX {
+                self.removals.put(StatementKey { subject, public: false }, entry);
+            }
+        }
         if !reading.is_visit() {
             self.seen.last = None;
             self.channels.entries.values_mut().for_each(|tally| tally.last = None);

@@ -16,7 +16,7 @@ const PARTS_MAX: usize = 1_024;
 pub struct Displaced {
     /// The anchors that belong to the profile as a whole. Nothing is known about any other.
     anchors: Vec<IdentifierId>,
-    /// The latest time of a displaced trait or group.
+    /// The latest time of a displaced trait or group, or of a removal from a group.
     last: Option<Timestamp>,
 }
 
@@ -39,20 +39,23 @@ impl ReadContext<'_> {
         sum.reader = PartReader::new(Parts { traits: true, groups: true, ..Parts::default() });
         let mut whole = Rollup::empty();
         let mut stated = Vec::new();
+        let mut removed = None;
         for part in &parts {
             sum.add_part(part)?;
             if sum.is_full() {
                 return Ok(Displaced::default());
             }
-            let Rollup { traits, groups, .. } = std::mem::replace(&mut sum.rollup, Rollup::empty());
+            let Rollup { traits, groups, removals, .. } =
+                std::mem::replace(&mut sum.rollup, Rollup::empty());
             whole.traits.merge(&traits);
             whole.groups.merge(&groups);
+            removed = removed.max(removals.entries.values().map(|entry| entry.time).max());
             stated.push((traits, groups));
         }
         whole.traits.join_spellings();
         let of_traits = whole.traits.last_displaced(stated.iter().map(|(traits, _)| traits));
         let of_groups = whole.groups.last_displaced(stated.iter().map(|(_, groups)| groups));
         let anchors = parts.iter().filter(|part| part.is_whole()).map(|part| part.anchor);
-        Ok(Displaced { anchors: anchors.collect(), last: of_traits.max(of_groups) })
+        Ok(Displaced { anchors: anchors.collect(), last: of_traits.max(of_groups).max(removed) })
     }
 }
