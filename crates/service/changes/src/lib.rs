@@ -24,8 +24,8 @@ use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, Position};
 use acquaint_audit::Audit;
 use acquaint_customer_view::{
-    Attribution, Displaced, ReadContext, Reads, current_profile, is_complete, page_size,
-    profile_id, sample_message_ids,
+    Attribution, Compared, ReadContext, Reads, current_profile, is_complete, page_size, profile_id,
+    sample_message_ids,
 };
 use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
@@ -213,8 +213,8 @@ struct Listed<'c, 'a> {
     updated: BTreeMap<IdentifierId, usize>,
     /// The results of [`Self::has_consent`].
     consents: BTreeMap<IdentifierId, Option<bool>>,
-    /// The displaced values of the profiles with repeated statements.
-    displaced: BTreeMap<IdentifierId, Displaced>,
+    /// The profiles with statements on traits or groups. None if one cannot be compared.
+    compared: BTreeMap<IdentifierId, Option<Compared>>,
     /// The size of the rows that were read for both.
     profiles_bytes: u64,
     /// Whether changes have their causes, and not only ids and sections.
@@ -237,7 +237,7 @@ impl<'c, 'a> Listed<'c, 'a> {
             changes: Vec::new(),
             updated: BTreeMap::new(),
             consents: BTreeMap::new(),
-            displaced: BTreeMap::new(),
+            compared: BTreeMap::new(),
             profiles_bytes: 0,
             has_details: true,
             things: BTreeSet::new(),

@@ -4,10 +4,9 @@
 
 use std::collections::btree_map::Entry;
 
-use acquaint_customer_view::Displaced;
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
-use acquaint_storage::row::{AddedInteractions, FactSections};
+use acquaint_storage::row::{AddedInteractions, FactSections, ValueEffects};
 
 use crate::Listed;
 use crate::budget::apart;
@@ -19,29 +18,20 @@ impl Listed<'_, '_> {
         profile: IdentifierId,
         added: &AddedInteractions,
     ) -> Result<FactSections, Error> {
-        let mut facts = added.facts;
-        for (section, since) in [
-            (FactSections::TRAITS, added.repeated.traits_since),
-            (FactSections::GROUPS, added.repeated.groups_since),
-        ] {
-            if let Some(since) = since
-                && self.displaced(profile)?.is_unchanged(added.anchor, since)
-            {
-                facts = facts.without(section);
-            }
+        if added.effects == ValueEffects::default() {
+            return Ok(added.facts);
         }
-        Ok(facts)
-    }
-
-    fn displaced(&mut self, profile: IdentifierId) -> Result<&Displaced, Error> {
-        let unknown = match self.displaced.entry(profile) {
-            Entry::Occupied(known) => return Ok(known.into_mut()),
-            Entry::Vacant(unknown) => unknown,
-        };
         let context = self.context;
-        let found = apart(context, &mut self.profiles_bytes, || {
-            context.customer(profile)?.map(|view| context.displaced(&view)).transpose()
-        })?;
-        Ok(unknown.insert(found.flatten().unwrap_or_default()))
+        let compared = match self.compared.entry(profile) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(unknown) => {
+                let found = apart(context, &mut self.profiles_bytes, || {
+                    context.customer(profile)?.map_or(Ok(None), |view| context.compared(&view))
+                })?;
+                unknown.insert(found.flatten())
+            }
+        };
+        let compared = compared.as_ref();
+        Ok(compared.map_or(added.facts, |one| added.facts.without(one.unchanged_by(added))))
     }
 }

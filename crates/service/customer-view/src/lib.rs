@@ -40,7 +40,7 @@ pub use dependencies::Dependencies;
 pub use disclosed::{identifiers, is_complete};
 pub use fold::anchor_consents::AnchorConsents;
 pub use fold::attribution::{Attribution, current_profile};
-pub use fold::displaced::Displaced;
+pub use fold::compared::Compared;
 pub use fold::extent::{Part, certain, extent};
 pub use fold::kept::{Row, TimelinePosition, position_of};
 pub use fold::shelves::{Depth, Place, Shelves};

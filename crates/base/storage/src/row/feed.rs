@@ -5,7 +5,8 @@
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
 use acquaint_identity::ProfileChange;
-use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
+use acquaint_profile::rollup::Effect;
+use acquaint_profile::{Day, IdentifierId, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
 use super::{CauseList, stored};
@@ -60,18 +61,18 @@ pub struct AddedInteractions {
     pub day: Day,
     /// The sections of a profile that they state something for.
     pub facts: FactSections,
-    /// Those of them in which they leave the values of the anchor as they were.
-    pub repeated: Repeated,
+    /// What they have done to the traits and groups of the anchor.
+    pub effects: ValueEffects,
 }
 
-/// Statements that only repeat the values of their anchor. They can still displace the value of
-/// another anchor, which the reader of a profile has to find out.
+/// The effects of statements on the values of their anchor. Only a reader of the whole profile can
+/// tell from them whether it has changed. Without an effect, a section in `facts` has changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Repeated {
-    /// The earliest time of the repeated statements on traits. None if a value changes.
-    pub traits_since: Option<Timestamp>,
-    /// The same for groups.
-    pub groups_since: Option<Timestamp>,
+pub struct ValueEffects {
+    /// That on traits.
+    pub traits: Option<Effect>,
+    /// That on groups.
+    pub groups: Option<Effect>,
 }
 
 impl AddedInteractions {

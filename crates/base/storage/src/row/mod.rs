@@ -37,7 +37,7 @@ pub use experience::{
 };
 pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
-    FeedCursor, FeedEntryRow, Repeated,
+    FeedCursor, FeedEntryRow, ValueEffects,
 };
 pub use hold::Hold;
 pub use identity::{IdentityRow, WatermarkRow};

@@ -55,7 +55,10 @@ fn add_feed(frozen: &mut Frozen) {
         strand: STRAND,
         day: TIME.day(),
         facts: FactSections::SENTIMENT.with(FactSections::TRAITS),
-        repeated: acquaint_storage::row::Repeated { traits_since: Some(TIME), groups_since: None },
+        effects: acquaint_storage::row::ValueEffects {
+            traits: Some(acquaint_profile::rollup::Effect::NONE),
+            groups: None,
+        },
     };
     let id = identity::IdentifierId([1; 16]);
     let changes = [

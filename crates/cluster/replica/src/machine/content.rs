@@ -1,7 +1,8 @@
 //! What the feed says about the interactions that a command adds to one anchor, strand and day.
 
-use acquaint_profile::{Rollup, Timestamp};
-use acquaint_storage::row::{Causes, FactSections, Repeated};
+use acquaint_profile::Rollup;
+use acquaint_profile::rollup::Effect;
+use acquaint_storage::row::{Causes, FactSections, ValueEffects};
 
 /// The content of some added interactions.
 #[derive(Default)]
@@ -10,28 +11,28 @@ pub(super) struct Content {
     /// Whether one is notable, or has a note or a text.
     pub(super) has_words: bool,
     pub(super) causes: Causes,
-    pub(super) repeated: Repeated,
+    effects: ValueEffects,
+    /// Whether one removes its customer from a group.
+    has_removal: bool,
 }
 
 impl Content {
     /// Adds the rollup of an interaction. `before` is the sum of its anchor without it.
     pub(super) fn add(&mut self, own: &Rollup, before: &Rollup) {
         let stated = sections(own);
-        let earlier = self.sections;
-        let note = |section, known: &mut Option<Timestamp>, since: Option<Timestamp>| {
-            // None is the least value, so one change outweighs all repetitions.
-            *known = if earlier.contains(section) { (*known).min(since) } else { since };
-        };
         if stated.contains(FactSections::TRAITS) {
-            let since = before.traits.repeated_since(&own.traits);
-            note(FactSections::TRAITS, &mut self.repeated.traits_since, since);
+            self.effects.traits.get_or_insert(Effect::NONE).add(&own.traits, &before.traits);
         }
         if stated.contains(FactSections::GROUPS) {
-            let since = before.groups.repeated_since(&own.groups);
-            let since = since.filter(|_| own.removals.entries.is_empty());
-            note(FactSections::GROUPS, &mut self.repeated.groups_since, since);
+            self.effects.groups.get_or_insert(Effect::NONE).add(&own.groups, &before.groups);
         }
-        self.sections = earlier.with(stated);
+        self.has_removal |= !own.removals.entries.is_empty();
+        self.sections = self.sections.with(stated);
+    }
+
+    pub(super) fn effects(&self) -> ValueEffects {
+        // A removal changes the groups, although it states no value.
+        ValueEffects { groups: self.effects.groups.filter(|_| !self.has_removal), ..self.effects }
     }
 
     pub(super) fn facts(&self) -> FactSections {

@@ -123,7 +123,7 @@ impl Ingest {
                 strand,
                 day,
                 facts: content.facts(),
-                repeated: content.repeated,
+                effects: content.effects(),
             })
             .collect();
         let change = (!added.is_empty()).then_some(FeedChange::Interactions(added));

@@ -48,6 +48,7 @@ pub use parts::{Fields, PartReader, Parts};
 pub use precedence::{Keep, Precedence};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::{Orders, Purchases};
+pub use repeats::{Effect, Rivals};
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, SurveyType};
 pub use sender::Sender;

@@ -15,7 +15,7 @@
 
 pub(crate) mod anchor_consents;
 pub(crate) mod attribution;
-pub(crate) mod displaced;
+pub(crate) mod compared;
 pub(crate) mod extent;
 pub(crate) mod kept;
 pub(crate) mod shelves;

@@ -46,6 +46,9 @@ async fn only_other_values_are_changes() {
         // The login had this value already, but the profile had not.
         (by_login("Ulm"), "traits"),
         (by_login("Ulm"), ""),
+        // The address had another value, but the profile had not.
+        (by_address("Ulm"), ""),
+        (by_address("Kiel"), "traits"),
         (group(1), "groups"),
         (group(1), ""),
         (group(2), "groups"),

@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 use acquaint_profile::{Flags, Interaction, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Annotate, Original};
 use acquaint_storage::row::{
-    AddedInteractions, FactSections, FeedChange, InteractionRow, RefoldsRow, Repeated, RevokedScope,
+    AddedInteractions, FactSections, FeedChange, InteractionRow, RefoldsRow, RevokedScope,
+    ValueEffects,
 };
 use acquaint_storage::{Batch, Error};
 
@@ -39,7 +40,7 @@ pub(crate) fn annotate(
             strand: *strand,
             day: original.time.day(),
             facts: FactSections::SENTIMENT,
-            repeated: Repeated::default(),
+            effects: ValueEffects::default(),
         });
         let new_bytes = batch.put_measured(&key, &row);
         count_bytes(workspace, old_bytes, new_bytes, batch)?;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use acquaint_profile::{Day, IdentifierId, StrandId};
 use acquaint_storage::codec::{self, Stored};
-use acquaint_storage::row::{AddedInteractions, FactSections, FeedChange, Repeated};
+use acquaint_storage::row::{AddedInteractions, FactSections, FeedChange, ValueEffects};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
 /// The cost at which a page ends. A scan and a row cost 1 each.
@@ -58,7 +58,7 @@ impl Page {
             strand,
             day,
             facts: FactSections::ALL,
-            repeated: Repeated::default(),
+            effects: ValueEffects::default(),
         });
     }
 
