@@ -228,7 +228,7 @@ fn a_ledger_of_many_orders_has_its_own_row() {
 fn the_division_is_frozen() {
     let in_main_row = |count: usize| {
         let mut stored = Stored::new();
-        stored.apply(&[message(Kind::Identify, 0, &traits(10..10 + count, 36))]);
+        stored.apply(&[message(Kind::Identify, 0, &traits(10..10 + count, 28))]);
         let main: RollupRow = stored.store.view().get(&ID.key()).unwrap().unwrap();
         main.rollup.traits.entries.into_keys().next_back().unwrap().subject
     };

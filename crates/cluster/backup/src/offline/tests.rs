@@ -5,7 +5,10 @@
 use std::process::Command;
 
 use acquaint_storage::{GroupId, KeyRange, LogBatch, SlotMap, Store};
-use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, export_without_sequences, import};
+use acquaint_testing::{
+    ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, export_without_sequences,
+    import,
+};
 use serde_json::{Value, json};
 
 use super::open_store;

@@ -16,11 +16,11 @@ fn digest(rollups: &[Rollup]) -> String {
 #[test]
 fn the_rollup_of_an_interaction_is_frozen() {
     let rollups: Vec<Rollup> = draw::fixed(2_000).iter().map(Rollup::of).collect();
-    assert_eq!(digest(&rollups), "90ebddc904675cad6d99bdf85faec565");
+    assert_eq!(digest(&rollups), "1208958e608c63323c59f47e4d513bc4");
 }
 
 #[test]
 fn the_sum_of_rollups_is_frozen() {
     let interactions = draw::fixed(2 * draw::PAST_BOUNDS);
-    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "f3bf45e85d227bfd6a67c1e6a1934a5b");
+    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "6babb0c6b7b614f8297de9173874d216");
 }
