@@ -129,6 +129,12 @@ fn order(
     settlement: Settlement,
     rules: &OrderRules<'_>,
 ) -> Option<Order> {
+    // A shop states each version of an order with the time of its placement, and its webhooks
+    // arrive in any order. So the id of a message breaks a tie, and not its receipt.
+    reports.sort_by(|a, b| {
+        let moment = |one: &Report| (one.time, one.instant, one.role);
+        moment(a).cmp(&moment(b)).then_with(|| a.message_id.cmp(&b.message_id))
+    });
     let account = named_account(&reports, rules);
     // A warehouse or a carrier is a server whose orders need not count.
     reports.retain(|report| {
