@@ -23,6 +23,7 @@ class AccountBody(_AccountBody, total=False):
     nps: Optional[AccountNpsBody]
     openMatters: Optional[int]  # The number of the open matters that belong to it.
     orders: Optional[dict[str, MoneyBody]]  # The orders that belong to it, by currency.
+    timeZone: Optional[str]
     truncated: list[str]  # The parts that have reached a limit: `traits`, `totals` or `members`.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -87,7 +88,7 @@ class _ActiveDaysBody(TypedDict):
 
 
 class ActiveDaysBody(_ActiveDaysBody, total=False):
-    """The days with interactions, in UTC."""
+    """The days with a visit, in the time zone of the workspace."""
 
     first: Optional[str]  # The first day, such as `2026-01-31`.
     last: Optional[str]  # The last day.
@@ -473,7 +474,7 @@ class ConversationsPage(_ConversationsPage, total=False):
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
     tally: TallyBody  # With `tally`, the count and the sums of all pages.
-    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -937,6 +938,7 @@ class ImportRunsBody(_ImportRunsBody, total=False):
 class _ImportUndoBody(TypedDict):
     messages: int  # The messages that this step has deleted, or would delete.
     refusing: int  # Those of them with a refusal, which stays.
+    shared: int  # The messages of the run that stay, because another run has stated them too.
 
 
 class ImportUndoBody(_ImportUndoBody, total=False):
@@ -973,6 +975,7 @@ class InteractionBody(_InteractionBody, total=False):
     properties: dict[str, Any]  # The properties.
     received: Optional[str]  # The time of receipt, RFC 3339.
     receivedOn: Optional[str]  # The day of receipt, `2026-01-31`.
+    sequence: Optional[str]
     traits: dict[str, Any]  # The traits.
     withheld: list[WithheldBody]  # The members that the caller may not see, or sees in part.
 
@@ -1201,7 +1204,7 @@ class MattersPage(_MattersPage, total=False):
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
     tally: TallyBody  # With `tally`, the count and the sums of all pages.
-    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -1433,13 +1436,14 @@ class OrdersPage(_OrdersPage, total=False):
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     ownMessagesOnly: bool
     tally: TallyBody  # With `tally`, the count and the sums of all pages.
-    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
 class _ParcelBody(TypedDict):
     number: str  # The tracking number.
+    state: OrderState  # `shipped` or `delivered`, or `placed` while it has only its number.
 
 
 class ParcelBody(_ParcelBody, total=False):
@@ -1635,7 +1639,7 @@ class ProfileBody(_ProfileBody, total=False):
     stage: Optional[StageBody]
     story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
-    timeZone: Optional[str]  # With the story, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
     traitRules: dict[str, TraitRuleBody]
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
@@ -1793,6 +1797,7 @@ class SearchBody(_SearchBody, total=False):
     next: Optional[str]  # The token of the next page.
     notes: list[str]
     position: Optional[str]
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
 
 
 class _SeenBody(TypedDict):
@@ -1933,6 +1938,7 @@ class StoryBody(_StoryBody, total=False):
     """The recent part of a story."""
 
     more: dict[str, int]  # The number of further entries, by the name of their list.
+    subscriptions: list[SubscriptionBody]  # The subscriptions, running and paused ones first.
     truncated: bool  # Whether there are older messages, which `more` does not count.
 
 
@@ -2018,6 +2024,25 @@ class SubjectTransitionBody(_SubjectTransitionBody, total=False):
     segment: Optional[str]  # The name of the segment.
 
 
+class _SubscriptionBody(TypedDict):
+    since: str  # The time since which it has this state, RFC 3339.
+    source: str  # The write key or import that reported the latest step.
+    state: SubscriptionState  # The state.
+    updatedAt: str  # The time of the latest step or payment, RFC 3339.
+
+
+class SubscriptionBody(_SubscriptionBody, total=False):
+    amount: Optional[str]  # The amount of this payment, such as `9.90`.
+    claimed: bool  # Whether this key is public, so that anybody can have sent it.
+    currency: Optional[str]  # Its currency.
+    details: dict[str, str]
+    id: Optional[str]  # The id.
+    lastStep: Optional[str]  # The event of the latest step.
+    paidAt: Optional[str]  # The time of the latest payment, RFC 3339.
+    plan: Optional[str]  # The latest plan.
+    reason: Optional[str]  # The reason of this step, or of the end.
+
+
 class Successors(TypedDict):
     """The customers that share an identifier."""
 
@@ -2079,7 +2104,7 @@ class TimelinePage(_TimelinePage, total=False):
     older: Optional[str]
     ownMessagesOnly: bool
     tally: TallyBody  # With `tally`, the count and the sums of all pages.
-    timeZone: Optional[str]  # With `tally`, the time zone of the workspace, unless it is UTC.
+    timeZone: Optional[str]  # The time zone of the workspace, unless it is UTC.
     truncated: bool
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -2297,7 +2322,8 @@ Note = Literal[
 ]
 # The state of an order.
 OrderState = Literal[
-    "placed", "updated", "shipped", "delivered", "partially_refunded", "refunded", "cancelled",
+    "placed", "paid", "updated", "shipped", "partially_delivered", "delivered",
+    "partially_refunded", "refunded", "cancelled",
 ]
 # A queue.
 QueueName = Literal["waiting", "overdue", "detractors"]
@@ -2317,6 +2343,8 @@ SegmentState = Literal["disabled", "building", "ready"]
 Side = Literal["customer", "agent", "bot", "unknown"]
 # The kind of an event in a story.
 StoryEventKind = Literal["note", "answer", "failure", "notable", "routine"]
+# The state of a subscription.
+SubscriptionState = Literal["running", "paused", "cancelled", "ended"]
 # The kind of a task in a queue.
 TaskKind = Literal["ticket", "conversation", "promise", "survey"]
 # A fixed-point number with three decimals.

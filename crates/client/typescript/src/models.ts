@@ -37,6 +37,8 @@ export interface components {
             };
             /** @description Whether this node has not derived the account from all its messages yet. */
             pending: boolean;
+            /** @description In the response for one account, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string | null;
             /** @description The newest value of each trait. */
             traits: {
                 [key: string]: unknown;
@@ -118,7 +120,7 @@ export interface components {
             /** @description Its time, RFC 3339. */
             time: string;
         };
-        /** @description The days with interactions, in UTC. */
+        /** @description The days with a visit, in the time zone of the workspace. */
         ActiveDaysBody: {
             /**
              * Format: int64
@@ -694,7 +696,7 @@ export interface components {
             pending: boolean;
             /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
-            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            /** @description The time zone of the workspace, unless it is UTC. */
             timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
@@ -1314,6 +1316,11 @@ export interface components {
              * @description Those of them with a refusal, which stays.
              */
             refusing: number;
+            /**
+             * Format: int64
+             * @description The messages of the run that stay, because another run has stated them too.
+             */
+            shared: number;
         };
         /** @description One step of an undo. */
         ImportUndoRequest: {
@@ -1340,8 +1347,8 @@ export interface components {
             /** @description Corrections that the node made to the message. */
             notes?: components["schemas"]["Note"][];
             /**
-             * @description Whether an order or refund counts because its source is in the list of order sources. Absent
-             *     if there was no list.
+             * @description Whether an order or refund counts because its source is in the list of order sources.
+             *     Without such a list, it is `true` for an imported order, and absent otherwise.
              */
             orderSource?: boolean | null;
             /** @description The properties. */
@@ -1355,6 +1362,11 @@ export interface components {
              *     day counts as evidence of identity.
              */
             receivedOn?: string | null;
+            /**
+             * @description The place among the interactions of this time, as a decimal number of up to 20 digits. The
+             *     greater one is later. Only exports have it.
+             */
+            sequence?: string | null;
             /** @description The write key or import that sent the message. */
             source: string;
             /** @description The time of the interaction, RFC 3339. */
@@ -1666,7 +1678,7 @@ export interface components {
             pending: boolean;
             /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
-            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            /** @description The time zone of the workspace, unless it is UTC. */
             timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
@@ -2031,7 +2043,7 @@ export interface components {
             pending: boolean;
             /** @description With `tally`, the count and the sums of all pages. */
             tally?: components["schemas"]["TallyBody"];
-            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            /** @description The time zone of the workspace, unless it is UTC. */
             timeZone?: string | null;
             /** @description The number of entries on all pages. */
             total: number;
@@ -2044,7 +2056,7 @@ export interface components {
          * @description The state of an order.
          * @enum {string}
          */
-        OrderState: "placed" | "updated" | "shipped" | "delivered" | "partially_refunded" | "refunded" | "cancelled";
+        OrderState: "placed" | "paid" | "updated" | "shipped" | "partially_delivered" | "delivered" | "partially_refunded" | "refunded" | "cancelled";
         /** @description A step of an order. */
         OrderStepBody: {
             /** @description The other properties as texts, by their names in snake_case. */
@@ -2066,6 +2078,8 @@ export interface components {
             carrier?: string | null;
             /** @description The tracking number. */
             number: string;
+            /** @description `shipped` or `delivered`, or `placed` while it has only its number. */
+            state: components["schemas"]["OrderState"];
         };
         /** @description An interaction in a readable form. Long texts are cut to the part that fits the search. */
         PassageBody: {
@@ -2363,7 +2377,7 @@ export interface components {
             surveys?: {
                 [key: string]: components["schemas"]["SurveyBody"];
             } | null;
-            /** @description With the story, the time zone of the workspace, unless it is UTC. */
+            /** @description The time zone of the workspace, unless it is UTC. */
             timeZone?: string | null;
             /**
              * @description The rules that have chosen the values of these traits, by name. A trait without one has its
@@ -2655,6 +2669,8 @@ export interface components {
              *     while whole workspaces are indexed.
              */
             position?: string | null;
+            /** @description The time zone of the workspace, unless it is UTC. */
+            timeZone?: string | null;
             /**
              * Format: int64
              * @description The number of all customers that match.
@@ -2853,6 +2869,8 @@ export interface components {
             };
             /** @description The orders. */
             orders: components["schemas"]["OrderBody"][];
+            /** @description The subscriptions, running and paused ones first. */
+            subscriptions?: components["schemas"]["SubscriptionBody"][];
             /** @description Whether there are older messages, which `more` does not count. */
             truncated?: boolean;
         };
@@ -2956,6 +2974,42 @@ export interface components {
             /** @description The time, RFC 3339. */
             time: string;
         };
+        /** @description A subscription: the steps and the payments of a customer with one id, or else with one plan. */
+        SubscriptionBody: {
+            /** @description The amount of this payment, such as `9.90`. */
+            amount?: string | null;
+            /** @description Whether this key is public, so that anybody can have sent it. */
+            claimed?: boolean;
+            /** @description Its currency. */
+            currency?: string | null;
+            /** @description The other properties of its steps as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The id. */
+            id?: string | null;
+            /** @description The event of the latest step. Absent if only payments report the subscription. */
+            lastStep?: string | null;
+            /** @description The time of the latest payment, RFC 3339. */
+            paidAt?: string | null;
+            /** @description The latest plan. */
+            plan?: string | null;
+            /** @description The reason of this step, or of the end. */
+            reason?: string | null;
+            /** @description The time since which it has this state, RFC 3339. */
+            since: string;
+            /** @description The write key or import that reported the latest step. */
+            source: string;
+            /** @description The state. */
+            state: components["schemas"]["SubscriptionState"];
+            /** @description The time of the latest step or payment, RFC 3339. */
+            updatedAt: string;
+        };
+        /**
+         * @description The state of a subscription.
+         * @enum {string}
+         */
+        SubscriptionState: "running" | "paused" | "cancelled" | "ended";
         /** @description The customers that share an identifier. */
         Successors: {
             /** @description Whether there are more customers than listed. */
@@ -3072,7 +3126,7 @@ export interface components {
             pending: boolean;
             /** @description With `tally`, the count and the sums of all pages. Only the first page has it. */
             tally?: components["schemas"]["TallyBody"];
-            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            /** @description The time zone of the workspace, unless it is UTC. */
             timeZone?: string | null;
             /** @description Whether a limit has kept older interactions out of the search or of `changes`. */
             truncated?: boolean;
@@ -3486,6 +3540,8 @@ export type SubjectFactBody = components['schemas']['SubjectFactBody'];
 export type SubjectSourceBody = components['schemas']['SubjectSourceBody'];
 export type SubjectSummaryBody = components['schemas']['SubjectSummaryBody'];
 export type SubjectTransitionBody = components['schemas']['SubjectTransitionBody'];
+export type SubscriptionBody = components['schemas']['SubscriptionBody'];
+export type SubscriptionState = components['schemas']['SubscriptionState'];
 export type Successors = components['schemas']['Successors'];
 export type SurveyBody = components['schemas']['SurveyBody'];
 export type TallyBody = components['schemas']['TallyBody'];
