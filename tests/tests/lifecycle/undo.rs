@@ -100,7 +100,9 @@ async fn a_message_goes_with_the_last_run_that_has_stated_it() {
         let undone = undo(&server, &wrong, "");
         assert_eq!([&undone["messages"], &undone["shared"]], counts);
     }
-    assert_same_exports(&node_with(&ada).await, &server).await;
+    let model = node_with(&[]).await;
+    import(&model, &ada);
+    assert_same_exports(&model, &server).await;
     assert_eq!(undo(&server, &corrected, "")["messages"], ada.len());
     assert!(!is_known(&server, "user_id:ada").await);
 }
@@ -115,8 +117,10 @@ async fn duplicates_stay_and_reused_ids_leave_no_trace() {
     };
     let earlier = Vec::from_iter(reused(0).take(8).chain(reused(1).take(4)).chain(customer("bob")));
     let added = Vec::from_iter(reused(2).chain(reused(3)).chain(customer("cleo")));
-    let (mut model, mut server) = (node_with(&earlier).await, node_with(&[]).await);
-    import(&server, &earlier);
+    let (mut model, mut server) = (node_with(&[]).await, node_with(&[]).await);
+    for node in [&model, &server] {
+        import(node, &earlier);
+    }
     for _ in 0..2 {
         let run = import(&server, &[&earlier[..], &added].concat());
         assert_eq!([&run["accepted"], &run["duplicate"]], [added.len(), earlier.len()]);
