@@ -12,6 +12,7 @@
 //!
 //! The result depends on the set of messages alone, and a public key changes no series of a server.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Timestamp;
@@ -86,11 +87,17 @@ struct Thing<'a, M> {
 }
 
 impl<M: Mention> Thing<'_, M> {
-    fn is_same_as(&self, other: &Self) -> bool {
+    /// The likeness of the best two beginnings, if it is enough for one thing.
+    fn agreement(&self, other: &Self) -> Option<Likeness> {
         let are_connectors = self.firmness.min(other.firmness) == Firmness::Connector;
         let needed = if are_connectors { Likeness::Same } else { Likeness::Similar };
-        let agrees = |own: &&M| other.beginnings.iter().any(|one| own.likeness(one) >= needed);
-        self.firmness.may_share_with(other.firmness) && self.beginnings.iter().any(agrees)
+        let mut best = Likeness::Different;
+        for own in &self.beginnings {
+            for one in &other.beginnings {
+                best = best.max(M::likeness(own, one));
+            }
+        }
+        (self.firmness.may_share_with(other.firmness) && best >= needed).then_some(best)
     }
 
     fn begun(&self) -> Timestamp {
@@ -148,12 +155,18 @@ fn begun_things<'a, M: Mention>(
     }
     let mut things: Vec<Thing<'a, M>> = Vec::new();
     let mut of_system = BTreeMap::new();
-    for (name @ (is_public, _), own) in by_system {
-        match things.iter().position(|thing| thing.is_same_as(&own)) {
-            Some(known) => {
+    // The firmest come first, or an import that resembles two shops would join their orders.
+    let mut systems = Vec::from_iter(by_system);
+    systems.sort_by_key(|((is_public, _), own)| (*is_public, Reverse(own.firmness)));
+    for (name @ (is_public, _), own) in systems {
+        let agreeing = things
+            .iter()
+            .enumerate()
+            .filter_map(|(place, thing)| Some((thing.agreement(&own)?, Reverse(place))));
+        match agreeing.max() {
+            Some((_, Reverse(known))) => {
                 of_system.insert(name, known);
                 if !is_public {
-                    things[known].firmness = things[known].firmness.max(own.firmness);
                     things[known].beginnings.extend(own.beginnings);
                 }
             }

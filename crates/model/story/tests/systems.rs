@@ -33,6 +33,7 @@ fn two_shops_have_two_orders_and_one_shop_has_one() {
         0 import: Order Completed {"order_id": 7, "total": 80} | 0 import: Order Refunded {"order_id": 7, "total": 25, "refund_id": "part"} | 2 store: Order Refunded {"order_id": 7, "total": 10, "refund_id": "part"} => [55]
         0 import: Order Completed {"order_id": 7, "total": 80} | 0 import: Order Refunded {"order_id": 7, "total": 25, "refund_id": "part"} | 2 store: Order Refunded {"order_id": 7, "total": 10, "refund_id": "part"} | 3 store: Order Refunded {"order_id": 7, "total": 15, "refund_id": "b"} | 4 store: Order Refunded {"order_id": 7, "total": 5, "refund_id": "c"} => [50]
         0 import: Order Completed {"order_id": 7, "total": 80} | 0 store-us: Order Completed {"order_id": 7, "total": 80} | 5 store-eu: Order Completed {"order_id": 7, "total": 30} => [30, 80]
+        0 import: Order Completed {"order_id": 7, "total": 80} | 0 store-us: Order Completed {"order_id": 7, "total": 80} | 0 store-eu: Order Completed {"order_id": 7, "total": 30} | 1 import: Order Refunded {"order_id": 7, "total": 5} => [30, 75]
         0 import: Order Completed {"order_id": 7, "total": 80, "id_system": "us"} | 0 import: Order Completed {"order_id": 7, "total": 80, "id_system": "eu"} => [80, 80]
         0 shop: Order Completed {"order_id": 7, "total": 80} | 3 erp: Order Completed {"order_id": 7, "total": 30, "id_system": "shop"} => [30]
         0 shop: Order Completed {"order_id": 7, "total": 80} | 3 web: Order Completed {"order_id": 7, "total": 30, "id_system": "eu"} => [80]
