@@ -207,6 +207,14 @@ fn a_row_of_a_partial_refund_does_not_refund_the_whole_order() {
 }
 
 #[test]
+fn a_column_of_whole_refunds_gives_a_partial_one_no_amount() {
+    let table = "Order ID,Customer ID,Total,Status,Refund Note\n1,ada,80,partially_refunded,";
+    let mut settings = proposing();
+    settings.answer(&("--map", "Refund Note=order.refunded:any".to_owned())).unwrap();
+    assert!(open(table, &settings).questions()[0].reason.contains("`partially_refunded`"));
+}
+
+#[test]
 fn a_failed_refund_does_not_cancel_its_order() {
     let table = "Order ID,Customer ID,Total,Status\n1,ada,9,paid\n1,ada,-2,failed";
     assert_eq!(messages(answered(table, &[])).len(), 1);

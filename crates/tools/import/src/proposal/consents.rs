@@ -280,7 +280,7 @@ impl<'a> Planner<'a> {
         let question = question_on_values(column, &unknown, |value| {
             meanings.iter().fold(unknown_question(column, value), |question, (verb, new)| {
                 let flags = [target.clone(), translation(column, value, new)];
-                question.or(format!("it {verb} the consent `{purpose}`"), flags)
+                question.or(format!("it {verb} {purpose}"), flags)
             })
         })?;
         let reason = format!("`{name}` looks like a consent, but {}", question.reason);

@@ -35,12 +35,15 @@ impl<'a> Planner<'a> {
     /// Without its amount, a partial refund would not lower revenue.
     fn ask_for_partial_refunds(&mut self) {
         let patterns = &WORDS.patterns;
+        // `:any` refunds whole orders only.
+        let is_whole = self.all_targets().any(|target| target == "order.refunded:any");
+        let has_amount = self.has(REFUNDED) && !is_whole;
         let mut amounts = self.unmapped();
         amounts.retain(|(_, one)| patterns.loss.is_in(&one.name) && one.kind() == ":number");
         for (index, column) in self.sample.columns.iter().enumerate() {
             let target = self.targets[index].as_deref();
             let may_be_status = matches!(target, None | Some("order.status" | OUTCOME));
-            if !may_be_status || !column.is_category() || self.has(REFUNDED) {
+            if !may_be_status || !column.is_category() || has_amount {
                 continue;
             }
             let values = self.untranslated(column);
