@@ -44,6 +44,25 @@ async fn a_contact_has_the_values_of_the_last_list() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_last_list_also_wins_in_a_restored_workspace() {
+    let list = |value| format!("userId,traits.tier\nada,{value}");
+    let original = node_with(&[]).await;
+    for value in ["gold", "silver"] {
+        export(&original, &list(value));
+    }
+    let exported = String::from_utf8(original.export().await).unwrap();
+    // A restored message is known by the time since its first receipt.
+    tokio::time::sleep(std::time::Duration::from_millis(1_100)).await;
+    let server = node_with(&[]).await;
+    import_text(&server, "export.ndjson", &exported, "");
+    for (value, accepted) in [("silver", 0), ("gold", 1)] {
+        let run = import_text(&server, "list.csv", &list(value), "");
+        assert_eq!(run["accepted"], accepted, "{value}");
+        assert_eq!(tier(&server).await, value);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_unchanged_list_takes_nothing_from_another_source_or_row() {
     let server = node_with(&[]).await;
     let lists = [

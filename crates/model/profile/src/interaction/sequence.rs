@@ -13,7 +13,7 @@ use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 
-use crate::Error;
+use crate::{Error, Timestamp};
 
 /// The numbers of receipts are below this one. They are microseconds since 1970, until 2286.
 const RECEIPTS: u64 = 10_u64.pow(16);
@@ -45,6 +45,12 @@ impl Sequence {
             AT_RECEIPT => self,
             stated => Self((stated * RECEIPTS).to_be_bytes()),
         }
+    }
+
+    /// The time of the first receipt, if it is recorded.
+    pub fn first_receipt(self) -> Option<Timestamp> {
+        let milliseconds = self.number() % RECEIPTS / 1_000;
+        (self != Self::NONE).then_some(Timestamp(milliseconds.cast_signed()))
     }
 
     /// The bytes, which sort as the sequences do.
