@@ -239,6 +239,29 @@ async fn a_large_mail_is_stored_and_all_that_is_left_out_has_a_reason() {
 }
 
 #[tokio::test]
+async fn an_order_that_shopify_moves_counts_only_for_its_new_customer() {
+    let workspace = r#"connector = [
+      { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },
+    ]"#;
+    let server = Server::start(&ServerOptions { workspace, ..Default::default() }).await;
+    // The last one is another order, which has the same number.
+    for (id, name) in [(1, "ada"), (1, "bob"), (2, "cy")] {
+        let order = json!({"id": id, "name": "#1001", "created_at": "2025-03-01T09:00:00Z",
+            "total_price": "80.00", "currency": "EUR",
+            "customer": {"id": name, "email": format!("{name}@example.com")}});
+        let url = server.url("/v1/connectors/tests/store?token=url-secret");
+        let request = server.http().post(url).header("x-shopify-topic", "orders/updated");
+        assert_eq!(request.json(&order).send().await.unwrap().status(), 200, "{name}");
+    }
+    for (name, revenue) in [("ada", None), ("bob", Some("80.00")), ("cy", Some("80.00"))] {
+        let path = format!("/v1/profiles/email:{name}@example.com?consistency=strong");
+        let profile: Value = serde_json::from_str(&page(&server, &path).await).unwrap();
+        assert!(profile["id"].is_string(), "{profile}");
+        assert_eq!(profile["orders"]["EUR"]["revenue"].as_str(), revenue, "{name}: {profile}");
+    }
+}
+
+#[tokio::test]
 async fn a_deletion_or_a_late_step_brings_no_erased_person_back() {
     let workspace = r#"connector = [
       { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },
