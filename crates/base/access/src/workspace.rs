@@ -10,7 +10,7 @@ use acquaint_profile::reading::OptOuts;
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{
     ConsentPurposes, Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules,
-    ProfileId, Region, WorkspaceId, WorkspaceSecret, purpose_key,
+    ProfileId, Region, WorkspaceId, WorkspaceSecret, Zone, purpose_key,
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{
@@ -42,6 +42,8 @@ impl LoginSecret {
 pub struct StoredExperience {
     /// The row.
     pub row: ExperienceRow,
+    /// The time zone in its settings, which ingest needs without the rest.
+    pub zone: Zone,
     /// The parsed form, which also depends on the aliases of the workspace. `experience-rows`
     /// fills it.
     pub parsed: Memo,

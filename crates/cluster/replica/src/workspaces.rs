@@ -15,7 +15,7 @@ use acquaint_access::{
     Caller, LoginSecret, Memo, PrivacyPolicy, Scope, StoredExperience, Workspace, now,
 };
 use acquaint_identity::Trust;
-use acquaint_profile::WorkspaceId;
+use acquaint_profile::{WorkspaceId, Zone};
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
     SettingRow, StoryRules, UndoRow, WorkspaceRow, consent_purposes_setting, opt_outs_setting,
@@ -165,7 +165,10 @@ impl Workspaces {
                 Some(known) if known.stored_experience.row == defined && known.story == story => {
                     Arc::clone(&known.stored_experience)
                 }
-                _ => Arc::new(StoredExperience { row: defined, parsed: Memo::default() }),
+                _ => {
+                    let zone = defined.settings.as_deref().and_then(zone_in).unwrap_or_default();
+                    Arc::new(StoredExperience { row: defined, zone, parsed: Memo::default() })
+                }
             };
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
             workspace.namespaces = workspace.namespaces.with_vendor_ids();
@@ -357,4 +360,10 @@ impl Holder {
         let used_ms = (used_ms > i64::MIN).then_some(used_ms);
         AccessKeyRow { used_ms, ..self.row.clone() }
     }
+}
+
+/// The time zone that the stored settings of measures name.
+fn zone_in(settings: &str) -> Option<Zone> {
+    let settings: serde_json::Value = serde_json::from_str(settings).ok()?;
+    Zone::named(settings["time_zone"].as_str()?.trim())
 }

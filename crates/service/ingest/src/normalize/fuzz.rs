@@ -37,6 +37,7 @@ fn workspace() -> Workspace {
         trait_rules: Default::default(),
         stored_experience: Arc::new(StoredExperience {
             row: Default::default(),
+            zone: Default::default(),
             parsed: Memo::default(),
         }),
         settings_hash: 0,

@@ -36,8 +36,9 @@ impl Receipt {
         let aliases = &normalizer.workspace.story.aliases;
         time::check_form(message, aliases)
             .map_err(|detail| (RejectReason::InvalidTime, detail.to_owned()))?;
-        let resolved =
-            time::resolve(message, normalizer.received, normalizer.delivery.retry_ms, aliases);
+        let zone = &normalizer.workspace.stored_experience.zone;
+        let retry_ms = normalizer.delivery.retry_ms;
+        let resolved = time::resolve(message, normalizer.received, retry_ms, aliases, zone);
         let mut flags = resolved.flags;
         let (identifiers, without_thing) = customer_or_thing(normalizer, message, &mut flags)?;
         let trust = normalizer.trust_of(message, &identifiers, &mut flags);

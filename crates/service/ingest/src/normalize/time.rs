@@ -10,20 +10,20 @@
 //!   `timestamp` is already corrected.
 //! - A time later than receipt by more than [`SKEW_MS_MAX`] is replaced by the time of
 //!   receipt, and the interaction gets a flag.
-//! - A time without an offset is read in UTC, with a flag. If it can be the present in some zone,
-//!   it is ignored instead.
+//! - A time without an offset is read in the zone of the workspace, with a flag. One that is not
+//!   over there is ignored instead, and in UTC, the default, one that is not over in every zone.
 //! - A text that states no time is ignored, with a flag. So is a time before [`TIME_MIN`]. A date
 //!   that cannot be read [rejects](check_form) its message.
 //! - Without any of them, the time is that of receipt. A retry has the time of its first attempt,
 //!   unless it is an opt-out.
 //! - A consent can have a day without a time. It has no zone either, so an opt-out counts when
-//!   the day has ended everywhere. A grant counts at its start in UTC, and is doubtful.
+//!   the day has ended everywhere. A grant counts at its start in the workspace, and is doubtful.
 //! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
 //!   future gets a flag, and lifts no opt-out.
 
 use acquaint_api::tracking::Message;
 use acquaint_profile::reading::Aliases;
-use acquaint_profile::{Flags, Timestamp};
+use acquaint_profile::{Flags, Timestamp, Zone};
 
 use super::consents::{Consents, is_imported, is_undated};
 use super::time_text::{LocalTime, TIME_MIN, is_unknown_form, microseconds_of, readable};
@@ -55,12 +55,13 @@ pub(crate) fn resolve(
     received: Timestamp,
     retry_ms: u32,
     aliases: &Aliases,
+    zone: &Zone,
 ) -> Resolved {
     let consents = Consents::of(message, aliases);
-    if let Some(resolved) = consent_on_day(message, &consents, received) {
+    if let Some(resolved) = consent_on_day(message, &consents, received, zone) {
         return resolved;
     }
-    if let Some(resolved) = past_without_offset(message, &consents, received) {
+    if let Some(resolved) = past_without_offset(message, &consents, received, zone) {
         return resolved;
     }
     let mut flags = Flags::NONE;
@@ -122,10 +123,16 @@ fn opt_out_time(message: &Message, aliases: &Aliases) -> Option<Timestamp> {
 }
 
 /// The time of a consent whose `timestamp` is a day such as `2026-01-31`.
-fn consent_on_day(message: &Message, consents: &Consents, received: Timestamp) -> Option<Resolved> {
+fn consent_on_day(
+    message: &Message,
+    consents: &Consents,
+    received: Timestamp,
+    zone: &Zone,
+) -> Option<Resolved> {
     let day = message.timestamp.as_ref().filter(|_| consents.has_any())?;
     let start = readable(&format!("{day}T00:00:00Z"))?;
-    let time = if consents.has_opt_out { Timestamp(start.0 + DAY_END_MS) } else { start };
+    let end = Timestamp(start.0 + DAY_END_MS);
+    let time = if consents.has_opt_out { end } else { zone.start(start.day()) };
     let flags = if consents.has_grant { Flags::TIME_DOUBTFUL } else { Flags::NONE };
     Some(Resolved { time: time.min(received), microseconds: Some(0), flags })
 }
@@ -135,23 +142,26 @@ fn stated_texts(message: &Message) -> impl Iterator<Item = &str> {
     [&message.timestamp, &message.original_timestamp].into_iter().flatten().map(String::as_str)
 }
 
-/// The time of a message that has no offset, and is over in every zone. For any other, the receipt
-/// is nearer to the truth than a guessed zone.
+/// The time of a message that has no offset, and is over. For any other, the receipt is nearer to
+/// the truth.
 fn past_without_offset(
     message: &Message,
     consents: &Consents,
     received: Timestamp,
+    zone: &Zone,
 ) -> Option<Resolved> {
     if stated_texts(message).any(|text| readable(text).is_some()) {
         return None;
     }
-    let local = stated_texts(message).find_map(LocalTime::parse)?;
-    if local.in_utc < TIME_MIN || local.latest >= received {
+    let local = stated_texts(message).find_map(|text| LocalTime::parse(text, zone))?;
+    // The default zone says nothing about the sender's, and an opt-out must not count too early.
+    let end = if zone.is_utc() || consents.has_opt_out { local.latest } else { local.end };
+    if local.start < TIME_MIN || end >= received {
         return None;
     }
     let mut flags = Flags::TIME_CORRECTED;
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant);
-    let time = if consents.has_opt_out { local.latest } else { local.in_utc };
+    let time = if consents.has_opt_out { local.latest } else { local.start };
     Some(Resolved { time, microseconds: Some(0), flags })
 }
 
@@ -209,12 +219,17 @@ mod tests {
     const RECEIVED: &str = "2026-01-31T12:00:00.000Z";
 
     fn resolved(members: &Value) -> Resolved {
+        resolved_in(members, &Zone::default())
+    }
+
+    fn resolved_in(members: &Value, zone: &Zone) -> Resolved {
         let mut message = json!({"type": "page", "userId": "u"});
         for (name, value) in members.as_object().unwrap() {
             message[name] = value.clone();
         }
         let message = Message::from_json(message, None).unwrap();
-        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap(), 0, &Aliases::default())
+        let received = Timestamp::parse_rfc3339(RECEIVED).unwrap();
+        resolve(&message, received, 0, &Aliases::default(), zone)
     }
 
     fn check(members: Value, expected: &str, flags: Flags) {
@@ -326,6 +341,28 @@ mod tests {
         check(decided(false), "2024-03-01T22:00:00.000Z", Flags::TIME_CORRECTED);
         let doubtful = Flags::TIME_CORRECTED | Flags::TIME_DOUBTFUL;
         check(decided(true), "2024-03-01T10:00:00.000Z", doubtful);
+    }
+
+    #[test]
+    fn a_time_without_an_offset_is_in_the_zone_of_the_workspace() {
+        // At the receipt, it is 04:00 there.
+        let zone = Zone::named("America/Los_Angeles").unwrap();
+        for (time, granted, expected) in [
+            ("2025-07-01", None, "2025-07-01T07:00:00.000Z"),
+            ("2026-01-30", None, "2026-01-30T08:00:00.000Z"),
+            ("2026-01-31 03:00:00", None, "2026-01-31T11:00:00.000Z"),
+            ("2026-01-31 05:00:00", None, RECEIVED),
+            ("2026-01-31", None, RECEIVED),
+            ("2026-01-10", Some(true), "2026-01-10T08:00:00.000Z"),
+            ("2026-01-10", Some(false), "2026-01-11T11:59:59.999Z"),
+            ("2026-01-31 03:00:00", Some(false), RECEIVED),
+        ] {
+            let mut members = json!({"timestamp": time});
+            if let Some(granted) = granted {
+                members["context"] = json!({"consent": {"categoryPreferences": {"ads": granted}}});
+            }
+            assert_eq!(resolved_in(&members, &zone).time.to_string(), expected, "{members}");
+        }
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Timestamp, Zone};
 use jiff::civil::{DateTime, Time};
 use jiff::fmt::rfc2822::DateTimeParser;
 use jiff::tz::Offset;
@@ -20,19 +20,24 @@ const DAY_MS: i64 = 24 * 3_600_000;
 
 /// A time without an offset.
 pub(super) struct LocalTime {
-    /// Its moment in UTC.
-    pub(super) in_utc: Timestamp,
+    /// Its moment in the given zone. For a day, that is its start.
+    pub(super) start: Timestamp,
+    /// The last moment that it can mean in this zone.
+    pub(super) end: Timestamp,
     /// The last moment that it can mean in any zone.
     pub(super) latest: Timestamp,
 }
 
 impl LocalTime {
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str, zone: &Zone) -> Option<Self> {
         let local: DateTime = text.trim().parse().ok().filter(|_| moment(text).is_none())?;
         let in_utc = Timestamp(Offset::UTC.to_timestamp(local).ok()?.as_millisecond());
+        let start = Timestamp(zone.rules().to_timestamp(local).ok()?.as_millisecond());
         // Databases write a day as its midnight.
-        let rest_of_day = if local.time() == Time::midnight() { DAY_MS - 1 } else { 0 };
-        Some(Self { in_utc, latest: Timestamp(in_utc.0 + rest_of_day + LAST_ZONE_MS) })
+        let is_day = local.time() == Time::midnight();
+        let end = if is_day { Timestamp(zone.midnight(start, 1).0 - 1) } else { start };
+        let rest_of_day = if is_day { DAY_MS - 1 } else { 0 };
+        Some(Self { start, end, latest: Timestamp(in_utc.0 + rest_of_day + LAST_ZONE_MS) })
     }
 }
 
@@ -46,7 +51,7 @@ pub(super) fn readable(text: &str) -> Option<Timestamp> {
 pub(super) fn is_unknown_form(text: &str) -> bool {
     let is_zero = text.parse::<f64>().is_ok_and(|number| number <= 0.0);
     let has_number = text.contains(|digit| matches!(digit, '1'..='9')) && !is_zero;
-    has_number && moment(text).is_none() && LocalTime::parse(text).is_none()
+    has_number && moment(text).is_none() && LocalTime::parse(text, &Zone::default()).is_none()
 }
 
 /// The microseconds that the time of a text has beyond its milliseconds.
@@ -101,7 +106,8 @@ mod tests {
             "Wed, 01 Jan 2025 00:00:00 GMT",
         ] {
             assert_eq!(readable(text), Some(Timestamp(1_735_689_600_000)), "{text}");
-            assert!(!is_unknown_form(text) && LocalTime::parse(text).is_none(), "{text}");
+            let local = LocalTime::parse(text, &Zone::default());
+            assert!(!is_unknown_form(text) && local.is_none(), "{text}");
         }
     }
 

@@ -58,6 +58,12 @@ async fn revenue_has_the_days_of_its_zone_and_the_period_before() {
         local["previous"],
         json!({"from": "2025-01-01", "to": "2025-01-31", "value": 20, "n": 1})
     );
+
+    let mut late = event("ada", "Order Completed", 0, json!({"total": "5 EUR"}));
+    late["timestamp"] = json!("2025-03-31 23:30:00");
+    shop.send(&[late]).await;
+    let march = measure(&shop, "orders", json!({"from": "2025-03-01", "to": "2025-03-31"})).await;
+    assert_eq!(march["value"], 1);
     shop.node.shutdown().await;
 }
 
