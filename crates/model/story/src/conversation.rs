@@ -9,6 +9,7 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Interaction, MessageId, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
+use crate::waiting::Moment;
 use crate::{Details, Mood, Report, Thread, Topic, Turns};
 
 const HOUR_MS: i64 = 3_600_000;
@@ -68,7 +69,7 @@ pub struct Conversation {
     /// The id of its messages, or without one their channel.
     pub(crate) joined_by: Result<String, Channel>,
     /// The times at which a help desk has resolved it. They are replies once its ticket is known.
-    pub(crate) resolutions: Vec<Timestamp>,
+    pub(crate) resolutions: Vec<Moment>,
     handler: Option<Handler>,
 }
 
@@ -101,11 +102,11 @@ pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
             waiting.extend((report.is_request && waiting.last() != Some(&index)).then_some(index));
             if report.is_reply || report.name == "call_completed" {
                 for earlier in waiting.drain(..) {
-                    all[earlier].answer(report.time);
+                    all[earlier].answer(report.moment());
                 }
             } else if report.is_resolution {
                 for earlier in waiting.drain(..) {
-                    all[earlier].resolutions.push(report.time);
+                    all[earlier].resolutions.push(report.moment());
                 }
             }
         }
@@ -184,16 +185,16 @@ impl Conversation {
             _ => {}
         }
         if report.is_reply {
-            self.answer(report.time);
+            self.answer(report.moment());
         }
         if report.is_move {
             // The request now waits with another customer.
-            self.turns.reply(report.time);
+            self.turns.reply(report.moment());
         } else if report.is_resolution {
-            self.resolutions.push(report.time);
+            self.resolutions.push(report.moment());
         }
         if report.is_request && !is_aside {
-            self.turns.ask(report.time);
+            self.turns.ask(report.moment());
             self.responded = self.asked.and(self.responded);
             (self.asked, self.expects_reply) = (self.asked.or(Some(report.time)), true);
         }
@@ -208,9 +209,9 @@ impl Conversation {
     }
 
     /// Notes the reply of an employee.
-    pub(crate) fn answer(&mut self, time: Timestamp) {
-        self.turns.reply(time);
-        let first = *self.responded.get_or_insert(time);
+    pub(crate) fn answer(&mut self, moment: Moment) {
+        self.turns.reply(moment);
+        let first = *self.responded.get_or_insert(moment.0);
         self.first_response_ms = self.asked.map(|asked| first.0 - asked.0);
     }
 

@@ -209,15 +209,15 @@ impl Matter {
             // Nothing before the opening answers it.
             self.turns = Turns::default();
         } else if report.is_reply || step == MatterStep::Closed {
-            self.turns.reply(report.time);
+            self.turns.reply(report.moment());
         } else if is_opened_again
             || report.is_request && !(report.is_automatic || self.thread.is_closed_by(report))
         {
-            self.turns.ask(report.time);
+            self.turns.ask(report.moment());
             self.details.retain(|name, value| name != "status" || !is_awaiting_customer(value));
         }
         if report.awaits_customer {
-            self.turns.reply(report.time);
+            self.turns.reply(report.moment());
         }
     }
 

@@ -16,7 +16,7 @@ use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, marked_internal, short};
 use crate::subscription::Mention;
 use crate::text::clipped;
-use crate::waiting::Courtesy;
+use crate::waiting::{Courtesy, Moment};
 use crate::{
     Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, waiting,
 };
@@ -221,6 +221,11 @@ impl Report {
         }
         report.details = fields.details();
         report
+    }
+
+    /// When it happened. Messages that state the same time have the same moment.
+    pub(crate) fn moment(&self) -> Moment {
+        (self.time, self.instant)
     }
 
     /// The id of its order, matter or conversation as it was sent or made, without any mask.

@@ -9,6 +9,7 @@ mod opt_outs;
 mod orders;
 mod own_words;
 mod roles;
+mod sequences;
 mod states;
 mod systems;
 mod things;

@@ -1,12 +1,14 @@
 //! The part of a message about an order that decides on its totals.
 
+use std::cmp::Ordering;
+
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::payment::INVOICE_IDS;
 use super::{OrderStep, Reading, Role, id_of, is_unique};
 use crate::value::Amount;
-use crate::{Currency, Money, Sequence, Timestamp, Value};
+use crate::{Currency, MessageId, Money, Sequence, Timestamp, Value};
 
 /// Properties with the id of an order, best first.
 pub const ORDER_IDS: &[&str] = &["order_id", "order_number", "order_no"];
@@ -21,13 +23,15 @@ const LINES_MAX: usize = 16;
 /// The quantity 1, in the scale of money.
 const ONE: Money = Money(1_000_000);
 
-/// A step of an order, without its texts.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// A step of an order, without its texts. Steps that state the same time have their natural order,
+/// and the versions of one step have that of their sequences.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderEntry {
     /// The time of the message.
     pub time: Timestamp,
-    /// The [instant](Sequence::instant) within this millisecond.
-    pub instant: Sequence,
+    /// The sequence of the message, or only its [instant](Sequence::instant) if it comes from a
+    /// connector or a table. Their versions of an order arrive in any order.
+    pub sequence: Sequence,
     /// The step.
     pub step: OrderStep,
     /// The hash of the id of the order.
@@ -47,10 +51,34 @@ pub struct OrderEntry {
     pub is_status: bool,
 }
 
+impl Ord for OrderEntry {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let place = |one: &Self| (one.moment(), one.step, one.order, one.sequence);
+        let money = |one: &Self| (one.amount, one.currency, one.refund);
+        let marks = |one: &Self| (one.is_unique, one.is_status);
+        place(self)
+            .cmp(&place(other))
+            .then_with(|| money(self).cmp(&money(other)))
+            .then_with(|| self.lines.cmp(&other.lines))
+            .then_with(|| marks(self).cmp(&marks(other)))
+    }
+}
+
+impl PartialOrd for OrderEntry {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
 impl OrderEntry {
     /// When it happened. Messages that state the same time have the same moment.
     pub(crate) fn moment(&self) -> (Timestamp, Sequence) {
-        (self.time, self.instant)
+        (self.time, self.sequence.instant())
+    }
+
+    /// Its place among the statements about one step. The greater one corrects the others.
+    pub(crate) fn version(&self) -> (Timestamp, Sequence) {
+        (self.time, self.sequence)
     }
 
     /// The amount of a refund, with the prices of this order for the products that have none.
@@ -112,9 +140,12 @@ impl Reading<'_> {
 
     fn bare_entry(&self, step: OrderStep, ids: &[&str]) -> OrderEntry {
         let id = self.id(ids);
+        let sequence = self.interaction.sequence;
+        let is_unordered =
+            self.is_of_connector() || self.interaction.message_id.is(MessageId::LINE);
         OrderEntry {
             time: self.interaction.time,
-            instant: self.interaction.sequence.instant(),
+            sequence: if is_unordered { sequence.instant() } else { sequence },
             step,
             order: id.as_deref().map(hash),
             amount: None,

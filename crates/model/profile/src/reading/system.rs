@@ -29,14 +29,18 @@ impl System {
         if let Some(name) = reading.id(&[ID_SYSTEM]) {
             return Self::Named(name.into_owned());
         }
-        // A connector begins each message id with its name.
-        let interaction = reading.interaction;
-        let rest = interaction.message_id.as_str().strip_prefix(interaction.source.as_str());
-        if rest.is_some_and(|rest| rest.starts_with(':')) { Self::Connector } else { Self::Source }
+        if reading.is_of_connector() { Self::Connector } else { Self::Source }
     }
 }
 
 impl<'a> Reading<'a> {
+    /// Whether a connector has sent it, which begins each message id with its name.
+    pub(super) fn is_of_connector(&self) -> bool {
+        let interaction = self.interaction;
+        let rest = interaction.message_id.as_str().strip_prefix(interaction.source.as_str());
+        !self.is_public() && rest.is_some_and(|rest| rest.starts_with(':'))
+    }
+
     /// The name of the system of its ids: the one that a server names, or else its source.
     pub fn system(&self) -> Cow<'a, str> {
         let named = self.id(&[ID_SYSTEM]).filter(|_| !self.is_public());

@@ -42,8 +42,8 @@ fn mark_withdrawn(order: &mut [OrderMessage<'_>]) {
         }
     }
     for ((author, id), entries) in statements {
-        // At one time, the lowest amount holds.
-        let Some(latest) = entries.iter().max_by_key(|one| (one.moment(), Reverse(one.amount)))
+        // Among equal versions, the lowest amount holds.
+        let Some(latest) = entries.iter().max_by_key(|one| (one.version(), Reverse(one.amount)))
         else {
             continue;
         };

@@ -259,8 +259,8 @@ fn author(sender: &Sender) -> Option<&Sender> {
     (sender.public || sender.system == System::Connector).then_some(sender)
 }
 
-/// The latest of each author's sorted entries about each refund. At one time, the lowest amount
-/// holds, because a shop repeats a refund that has failed with the amount 0.
+/// The latest of each author's sorted entries about each refund. Among equal versions the lowest
+/// amount holds, because a shop repeats a refund that has failed with the amount 0.
 fn latest_statements<'e>(
     refunds: &[Sent<'e>],
 ) -> BTreeMap<(Option<&'e Sender>, u64), &'e OrderEntry> {
@@ -268,7 +268,7 @@ fn latest_statements<'e>(
     for &(sender, entry) in refunds {
         let Some(id) = entry.refund else { continue };
         let known: &mut &OrderEntry = latest.entry((author(sender), id)).or_insert(entry);
-        if entry.moment() > known.moment() {
+        if entry.version() > known.version() {
             *known = entry;
         }
     }

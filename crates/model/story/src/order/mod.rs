@@ -130,9 +130,10 @@ fn order(
     rules: &OrderRules<'_>,
 ) -> Option<Order> {
     // A shop states each version of an order with the time of its placement, and its webhooks
-    // arrive in any order. So the id of a message breaks a tie, and not its receipt.
+    // arrive in any order. The entry of a webhook has no receipt, so its message id breaks a tie.
     reports.sort_by(|a, b| {
-        let moment = |one: &Report| (one.time, one.instant, one.role);
+        let sequence = |one: &Report| one.entry.as_ref().map(|entry| entry.sequence);
+        let moment = |one: &Report| (one.moment(), one.role, sequence(one));
         moment(a).cmp(&moment(b)).then_with(|| a.message_id.cmp(&b.message_id))
     });
     let account = named_account(&reports, rules);

@@ -1,7 +1,7 @@
 //! Requests, replies, and the tickets and conversations in which the customer has the last word.
 //!
 //! - Only an employee replies. A bot and an internal note do not.
-//! - A reply answers all requests up to its time, also those in the ticket and the conversations
+//! - A reply answers all requests up to its moment, also those in the ticket and the conversations
 //!   with which it shares an id.
 //! - A help desk ends a wait without words if it resolves the conversation, or says that the ticket
 //!   waits for the customer.
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use acquaint_profile::reading::{
     ContactStep, MatterKind, MatterStep, Reading, Role, Side, WORDS, plain_name,
 };
-use acquaint_profile::{Timestamp, Value};
+use acquaint_profile::{Sequence, Timestamp, Value};
 
 pub(crate) use thanks::{Courtesy, courtesy, takes_leave};
 
@@ -42,6 +42,9 @@ const AUTOMATIC_SUBJECTS: &[&str] =
 /// The time after an answered exchange in which a new ticket is a part of it.
 const HANDOVER_MS_MAX: i64 = 24 * 3_600_000;
 
+/// A time with the [instant](Sequence::instant) within its millisecond.
+pub(crate) type Moment = (Timestamp, Sequence);
+
 /// A message of the customer that needs a reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Request {
@@ -54,33 +57,34 @@ pub struct Request {
 /// The requests in a ticket or a conversation, and its own replies. Both are in the order of time.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Turns {
-    /// The requests.
+    /// The requests, each with its reply.
     pub requests: Vec<Request>,
-    replies: Vec<Timestamp>,
+    asked: Vec<Moment>,
+    replies: Vec<Moment>,
 }
 
 impl Turns {
-    pub(crate) fn ask(&mut self, asked: Timestamp) {
-        self.requests.push(Request { asked, answered: None });
+    pub(crate) fn ask(&mut self, moment: Moment) {
+        self.asked.push(moment);
     }
 
-    pub(crate) fn reply(&mut self, time: Timestamp) {
-        self.replies.push(time);
+    pub(crate) fn reply(&mut self, moment: Moment) {
+        self.replies.push(moment);
     }
 
     /// Gives each request its next reply, and returns the time of the oldest one without any.
     fn answer(&mut self, keys: &[String], shared: &Replies) -> Option<Timestamp> {
         self.replies.sort_unstable();
-        for request in &mut self.requests {
-            let next = first_since(&self.replies, request.asked);
-            request.answered =
-                next.into_iter().chain(shared.first_since(keys, request.asked)).min();
-        }
+        self.requests = Vec::from_iter(self.asked.iter().map(|&asked| {
+            let own = first_since(&self.replies, asked);
+            let next = own.into_iter().chain(shared.first_since(keys, asked)).min();
+            Request { asked: asked.0, answered: next.map(|(time, _)| time) }
+        }));
         self.requests.iter().find(|one| one.answered.is_none()).map(|one| one.asked)
     }
 }
 
-fn first_since(times: &[Timestamp], since: Timestamp) -> Option<Timestamp> {
+fn first_since<T: Ord + Copy>(times: &[T], since: T) -> Option<T> {
     times.get(times.partition_point(|time| *time < since)).copied()
 }
 
@@ -177,23 +181,22 @@ fn status(reading: &Reading<'_>) -> String {
 impl Conversation {
     /// Whether it was answered and over long before a ticket that names it.
     pub fn is_settled_before(&self, opened: Timestamp) -> bool {
-        let asked = self.turns.requests.last().map(|last| last.asked);
         self.responded.is_some()
-            && self.turns.replies.last().copied() >= asked
+            && self.turns.replies.last() >= self.turns.asked.last()
             && self.updated < earliest_handover(opened)
     }
 
     /// Lets its resolutions answer its requests. `ticket_waits` is none without a ticket.
     fn resolve(&mut self, ticket_waits: Option<bool>) {
-        let Some(asked) = self.turns.requests.first().map(|first| first.asked) else { return };
-        for time in std::mem::take(&mut self.resolutions).into_iter().filter(|one| *one >= asked) {
+        let Some(&asked) = self.turns.asked.first() else { return };
+        for end in std::mem::take(&mut self.resolutions).into_iter().filter(|one| *one >= asked) {
             match ticket_waits {
                 // As in a ticket, the end without a reply is the first response.
                 None => {
-                    self.responded = self.responded.filter(|earlier| *earlier <= time);
-                    self.answer(time);
+                    self.responded = self.responded.filter(|earlier| *earlier <= end.0);
+                    self.answer(end);
                 }
-                Some(false) => self.turns.reply(time),
+                Some(false) => self.turns.reply(end),
                 // The request was handed over, and the customer still waits for its answer.
                 Some(true) => {}
             }
@@ -216,7 +219,7 @@ fn earliest_handover(opened: Timestamp) -> Timestamp {
 
 /// The times of the replies under each id of tickets and conversations.
 #[derive(Default)]
-struct Replies(BTreeMap<String, Vec<Timestamp>>);
+struct Replies(BTreeMap<String, Vec<Moment>>);
 
 impl Replies {
     fn of(tickets: &[&mut Matter], conversations: &[Conversation]) -> Self {
@@ -236,13 +239,13 @@ impl Replies {
         replies
     }
 
-    fn add(&mut self, keys: &[String], times: &[Timestamp]) {
+    fn add(&mut self, keys: &[String], times: &[Moment]) {
         for key in keys.iter().filter(|_| !times.is_empty()) {
             self.0.entry(key.clone()).or_default().extend(times);
         }
     }
 
-    fn first_since(&self, keys: &[String], since: Timestamp) -> Option<Timestamp> {
+    fn first_since(&self, keys: &[String], since: Moment) -> Option<Moment> {
         keys.iter().filter_map(|key| first_since(self.0.get(key)?, since)).min()
     }
 }
@@ -256,11 +259,12 @@ pub(crate) fn mark(matters: &mut [Matter], conversations: &mut [Conversation]) {
     for ticket in tickets {
         // A ticket is often opened after the first reply in its chat.
         let needs_reply = |opened: &Timestamp| {
-            let next = replies.first_since(&ticket.keys, earliest_handover(*opened));
-            ticket.expects_reply() && next.is_none_or(|time| time >= *opened)
+            let next =
+                replies.first_since(&ticket.keys, (earliest_handover(*opened), Sequence::NONE));
+            ticket.expects_reply() && next.is_none_or(|(time, _)| time >= *opened)
         };
         if let Some(asked) = ticket.opened.filter(needs_reply) {
-            ticket.turns.requests.insert(0, Request { asked, answered: None });
+            ticket.turns.asked.insert(0, (asked, Sequence::NONE));
         }
         ticket.waiting = ticket.turns.answer(&ticket.keys, &replies);
         for key in &ticket.keys {
@@ -281,9 +285,10 @@ fn return_missed_calls(conversations: &mut [Conversation]) {
     let mut taken = Vec::from_iter(taken.map(|one| one.updated));
     taken.sort_unstable();
     for missed in conversations.iter_mut().filter(|one| one.is_call()) {
-        let asked = missed.turns.requests.last().map(|last| last.asked);
-        if let Some(time) = asked.and_then(|asked| first_since(&taken, asked)) {
-            missed.answer(time);
+        if let Some(&asked) = missed.turns.asked.last()
+            && let Some(time) = first_since(&taken, asked.0)
+        {
+            missed.answer(asked.max((time, Sequence::NONE)));
         }
     }
 }
