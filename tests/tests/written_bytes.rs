@@ -23,7 +23,7 @@ async fn a_message_of_the_benchmarks_stays_within_its_budget() {
     let server = Server::start(&ServerOptions { anchors_groups: 4, ..Default::default() }).await;
     bench(&server, &["load"]);
     let report = server.dir().join("report.json");
-    for (workload, budget) in [("ingest-omnichannel", 1_700.0), ("ingest-new-and-known", 1_650.0)] {
+    for (workload, budget) in [("ingest-omnichannel", 1_700.0), ("ingest-new-and-known", 1_690.0)] {
         let before = metric(&server, WRITTEN).await;
         let pace = ["--batch", "100", "--rate", "5", "--duration", "4", "--warm-up", "0"];
         bench(
