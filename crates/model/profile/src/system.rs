@@ -33,6 +33,19 @@ pub enum Likeness {
     Same,
 }
 
+impl Likeness {
+    /// The likeness of two beginnings that have a title, such as a subject or a plan. An id that is
+    /// unique in all systems decides alone.
+    pub fn of_titled(is_unique_id: bool, has_one_title: bool, has_one_time: bool) -> Self {
+        match (has_one_title, has_one_time) {
+            _ if is_unique_id => Self::Same,
+            (true, true) => Self::Same,
+            (true, false) | (false, true) => Self::Similar,
+            (false, false) => Self::Different,
+        }
+    }
+}
+
 /// A message that names an order, a ticket or a conversation by its id.
 pub trait Mention {
     /// The sender.

@@ -40,7 +40,7 @@ pub use role::{
 };
 pub use side::{SIDES, Side};
 pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
-pub use system::System;
+pub use system::{ID_SYSTEM, System};
 pub use text::readable;
 pub use thing::{Fingerprint, ThingEntry, Tie, is_name_of_thing};
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Reading;
 
 /// The property by which a server names the system of the ids in a message.
-const ID_SYSTEM: &str = "id_system";
+pub const ID_SYSTEM: &str = "id_system";
 
 /// What a message says about the system of its ids.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -53,11 +53,6 @@ impl Mention for &Report {
             (Some(own), Some(other)) => own == other,
             _ => true,
         };
-        match (has_one_subject, self.time == other.time) {
-            _ if is_unique => Likeness::Same,
-            (true, true) => Likeness::Same,
-            (true, false) | (false, true) => Likeness::Similar,
-            (false, false) => Likeness::Different,
-        }
+        Likeness::of_titled(is_unique, has_one_subject, self.time == other.time)
     }
 }

@@ -100,11 +100,7 @@ impl system::Mention for Turn<'_> {
     fn likeness(&self, other: &Self) -> Likeness {
         let plans = self.mention.plan.as_ref().zip(other.mention.plan.as_ref());
         let has_one_plan = plans.is_none_or(|(own, other)| own == other);
-        match (has_one_plan, self.time == other.time) {
-            _ if self.mention.key.as_deref().is_some_and(is_unique) => Likeness::Same,
-            (true, true) => Likeness::Same,
-            (true, false) | (false, true) => Likeness::Similar,
-            (false, false) => Likeness::Different,
-        }
+        let is_unique = self.mention.key.as_deref().is_some_and(is_unique);
+        Likeness::of_titled(is_unique, has_one_plan, self.time == other.time)
     }
 }

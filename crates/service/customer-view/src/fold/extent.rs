@@ -12,6 +12,7 @@
 //! - A part has at least one day.
 
 use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
 
 use acquaint_identity::{ProfileView, Rank, Scope};
@@ -50,6 +51,12 @@ impl Part {
         let day = position.0.day();
         self.days.as_ref().is_none_or(|days| days.iter().any(|days| days.contains(&day)))
             && !self.without.contains(&position)
+    }
+
+    /// Hashes the fields that decide which interactions it has.
+    pub fn hash_selection(&self, hasher: &mut impl Hasher) {
+        (self.anchor, self.strand, &self.days).hash(hasher);
+        self.without.iter().for_each(|(_, row)| row.0.hash(hasher));
     }
 
     /// Whether its ranges have exactly its interactions. That of a strand has only keys.

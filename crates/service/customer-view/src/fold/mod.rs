@@ -22,7 +22,7 @@ pub(crate) mod shelves;
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::hash::{DefaultHasher, Hasher};
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::Arc;
 
@@ -82,8 +82,7 @@ impl Folded {
     pub fn hash_of_parts(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         for part in &self.parts {
-            (part.anchor, part.strand, &part.days).hash(&mut hasher);
-            part.without.iter().for_each(|(_, row)| row.0.hash(&mut hasher));
+            part.hash_selection(&mut hasher);
         }
         hasher.finish()
     }

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 
 use acquaint_api::imports::{Aspect, RowState, STATE_MEMBER};
 use acquaint_api::tracking::Message;
-use acquaint_profile::reading::{AMOUNTS, Aliases, OrderStep, Reading};
+use acquaint_profile::reading::{AMOUNTS, Aliases, ID_SYSTEM, OrderStep, Reading};
 use acquaint_profile::{Interaction, Money, Timestamp, Value};
 use serde_json::{Map, Value as Json, json};
 
@@ -18,7 +18,7 @@ use super::{correction_id, is_correction_for};
 /// The events with which a row begins its thing.
 const STARTS: [&str; 3] = ["Ticket Opened", "Subscription Started", "Order Completed"];
 /// The properties by which a step names its thing.
-const NAMING: [&str; 5] = ["ticket_id", "subscription_id", "plan", "order_id", "id_system"];
+const NAMING: [&str; 5] = ["ticket_id", "subscription_id", "plan", "order_id", ID_SYSTEM];
 /// The members of the context that a correction takes from its row.
 const OF_CUSTOMER: [&str; 4] = ["externalIds", "traits", "channel", STATE_MEMBER];
 /// The time by which earlier corrections can have passed the last change of their row.

@@ -2,7 +2,7 @@
 
 use acquaint_api::imports::{SNAPSHOT_MEMBER, STATE_MEMBER};
 use acquaint_api::tracking::{Message, MessageKind, VerdictKind};
-use acquaint_profile::reading::id_of;
+use acquaint_profile::reading::{ID_SYSTEM, id_of};
 use acquaint_profile::{IdentifierId, Interaction, Kind, MessageId, Value};
 use acquaint_storage::command::IngestMessage;
 
@@ -24,7 +24,7 @@ impl Thing {
         };
         names.iter().find_map(|&property| {
             let id = id_of(step.properties.get(property)?)?.into_owned();
-            Some(Self { property, id, system: step.properties.get("id_system").cloned() })
+            Some(Self { property, id, system: step.properties.get(ID_SYSTEM).cloned() })
         })
     }
 }

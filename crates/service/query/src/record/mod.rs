@@ -225,8 +225,7 @@ fn signature(view: &ProfileView, parts: &[Part]) -> u64 {
         identifier.id.0.hash(&mut hasher);
     }
     for part in parts {
-        (part.anchor, part.strand, &part.days).hash(&mut hasher);
-        part.without.iter().for_each(|(_, row)| row.0.hash(&mut hasher));
+        part.hash_selection(&mut hasher);
     }
     hasher.finish()
 }

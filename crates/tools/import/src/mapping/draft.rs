@@ -1,12 +1,10 @@
 //! A row as a message, before the parts with a time of their own become further messages.
 
+use acquaint_profile::reading::ID_SYSTEM;
 use serde_json::{Map, Value, json};
 
 /// The traits by which a further message reaches the customer of its row.
 const PERSON: [&str; 5] = ["email", "phone", "firstName", "lastName", "name"];
-
-/// The property that names the system of a row's ids.
-const ID_SYSTEM: &str = "id_system";
 
 /// The members of a message.
 pub(crate) type Members = Map<String, Value>;
