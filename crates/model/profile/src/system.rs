@@ -22,7 +22,7 @@ use crate::rollup::Sender;
 /// The number of a system's earliest beginnings under one id that are compared.
 const BEGINNINGS_MAX: usize = 8;
 
-/// How well two beginnings under one id agree.
+/// The degree to which two beginnings under one id agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likeness {
     /// They are two things.
@@ -61,7 +61,7 @@ pub trait Mention {
 /// A system, by whether its sender is public and by its name. Servers come first.
 type Name<'a> = (bool, &'a str);
 
-/// How firmly a sender keeps its ids apart.
+/// The degree to which a sender keeps its ids apart.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Firmness {
     Source,

@@ -4,7 +4,8 @@ use acquaint_profile::{Interaction, Timestamp};
 
 use crate::{DEFAULT, profile, script, story};
 
-/// Messages from `day source: Event {properties}`. A source that begins with `store` is a connector.
+/// Messages from `day source: Event {properties}`. Sources that begin with `store` are
+/// connectors.
 fn messages(row: &str) -> Vec<Interaction> {
     let numbered = row.trim().split(" | ").zip(0_u32..);
     Vec::from_iter(numbered.map(|(message, number)| {

@@ -61,7 +61,7 @@ pub struct AddedInteractions {
     pub day: Day,
     /// The sections of a profile that they state something for.
     pub facts: FactSections,
-    /// What they have done to the traits and groups of the anchor.
+    /// Their effects on the traits and groups of the anchor.
     pub effects: ValueEffects,
 }
 

@@ -1,4 +1,4 @@
-//! What the feed says about the interactions that a command adds to one anchor, strand and day.
+//! The feed's summary of the interactions that a command adds to one anchor, strand and day.
 
 use acquaint_profile::Rollup;
 use acquaint_profile::rollup::Effect;

@@ -9,7 +9,7 @@ use super::Reading;
 /// The property by which a server names the system of the ids in a message.
 pub const ID_SYSTEM: &str = "id_system";
 
-/// What a message says about the system of its ids.
+/// The system of the ids in a message, as far as the message tells it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum System {
     /// It comes through a key or a token, which can repeat the ids of any system.

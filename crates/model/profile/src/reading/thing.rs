@@ -37,7 +37,7 @@ enum Kind {
     Conversation,
 }
 
-/// What a message does for a thing. Steps come last.
+/// The relation of a message to a thing. Steps come last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Tie {
     /// Its customer places the order.
@@ -72,7 +72,7 @@ pub struct Fingerprint {
 pub struct ThingEntry {
     /// The name of the thing, such as `order/shop/1001`.
     pub name: String,
-    /// What the message does for it.
+    /// The relation of the message to it.
     pub tie: Tie,
     /// The fingerprint of the message.
     pub fingerprint: Fingerprint,

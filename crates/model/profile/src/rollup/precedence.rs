@@ -15,7 +15,7 @@ pub enum Keep {
     Oldest,
 }
 
-/// How a message has given a value, in ascending order.
+/// The way in which a message has given a value, in ascending order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum Given {
     /// As the copy that an SDK attaches to each message. It can be months old.

@@ -20,7 +20,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::{Entry, Keep, Latest, Ranked, standard_trait};
 use crate::Timestamp;
 
-/// What statements have done to the values of their anchor. It has no name and no value.
+/// The effect of statements on the values of their anchor. It has no name and no value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Effect {
     /// The earliest time of those that have replaced or added an entry.
@@ -72,7 +72,7 @@ impl Effect {
     }
 }
 
-/// How the statements of the parts of one profile stand to each other.
+/// The ranking of the statements in the parts of one profile.
 #[derive(Debug)]
 pub struct Rivals {
     /// The latest time of a value that a later one has displaced.

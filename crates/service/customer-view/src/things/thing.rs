@@ -2,7 +2,7 @@
 //!
 //! | thing | its steps belong to |
 //! |---|---|
-//! | order, payment, refund | the one customer who has placed it, or else the one who is named with it |
+//! | order, payment, refund | the one customer who has placed it, or else is named with it |
 //! | ticket, conversation | each customer from their first own message, until it moves away |
 //!
 //! An order that a shop has moved belongs to the customer of the placement that arrived last.
@@ -30,7 +30,7 @@ pub struct ThingMessage {
     pub anchor: IdentifierId,
     /// Its position there.
     pub position: TimelinePosition,
-    /// What it does for the thing.
+    /// Its relation to the thing.
     pub tie: Tie,
     fingerprint: Fingerprint,
 }

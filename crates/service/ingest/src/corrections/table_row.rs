@@ -29,7 +29,7 @@ impl Thing {
     }
 }
 
-/// What an imported message is about.
+/// The contact or the thing that an imported message is about.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Subject {
     Contact,

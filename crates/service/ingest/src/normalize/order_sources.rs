@@ -3,8 +3,8 @@
 //!
 //! - If the sources are configured, each order gets a flag with the decision at its arrival. Only
 //!   a profile without a complete ledger still uses it.
-//! - Otherwise servers are the sources ([`crate::firsts`]). An import says nothing about who reports
-//!   new orders, so its orders get the flag, and count beside those of pages.
+//! - Otherwise servers are the sources ([`crate::firsts`]). An import says nothing about who
+//!   reports new orders, so its orders get the flag, and count beside those of pages.
 
 use acquaint_access::Workspace;
 use acquaint_profile::reading::{OrderStep, Reading, Role};

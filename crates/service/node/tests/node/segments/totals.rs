@@ -59,7 +59,7 @@ impl Totals {
     }
 }
 
-/// What the stored messages say about a customer.
+/// The figures of a customer according to the stored messages.
 #[derive(Default)]
 struct Expected {
     totals: Totals,
