@@ -36,6 +36,7 @@ mod status;
 mod story;
 mod support_bundle;
 mod timeline;
+mod verify;
 mod webhook;
 
 use clap::Subcommand;
@@ -111,6 +112,8 @@ pub(crate) enum Command {
     Erase(erasures::erase::Arguments),
     /// Show the receipts of erasures, scrub the files, scan them for what is left
     Erasures(erasures::Arguments),
+    /// Check the signature of an erasure's receipt, or of the report of a wrong merge
+    Verify(verify::Arguments),
     /// Show or replace the policy that says what a purpose sees of customers
     Privacy(privacy::Arguments),
     /// Show, preview or set the periods after which interactions are removed
@@ -178,6 +181,7 @@ impl Command {
             Self::Key(arguments) => key::run(arguments).await,
             Self::Erase(arguments) => erasures::erase::run(arguments).await,
             Self::Erasures(arguments) => erasures::run(arguments).await,
+            Self::Verify(arguments) => verify::run(arguments).await,
             Self::Privacy(arguments) => privacy::run(arguments).await,
             Self::Retention(arguments) => retention::run(arguments).await,
             Self::Audit(arguments) => audit::run(arguments).await,

@@ -19,7 +19,9 @@ mod buffer;
 mod error;
 mod metrics;
 mod recording;
+mod signer;
 mod writer;
 
 pub use audit::Audit;
+pub use signer::{Signer, Unverified, verify};
 pub use writer::{AuditPruner, AuditWriter};

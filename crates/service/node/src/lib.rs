@@ -35,6 +35,7 @@ mod worker;
 
 pub use acquaint_access::{Caller, Error as AccessError};
 pub use acquaint_annotation as annotation;
+pub use acquaint_audit::verify;
 pub use acquaint_config as config;
 pub use acquaint_config::Config;
 pub use acquaint_connector as connector;

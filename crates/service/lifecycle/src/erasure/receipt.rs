@@ -4,13 +4,11 @@ use acquaint_access::now;
 use acquaint_api::erasure::{
     ErasureBody, ErasureCounts, ErasureMode, ErasureNodeBody, ErasureStatus, ErasureStepBody,
 };
+use acquaint_audit::Signer;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{Namespaces, Timestamp};
 use acquaint_storage::row::{BackupRow, ErasurePlan, ErasureProgress, ErasureRow};
-use data_encoding::BASE64URL_NOPAD;
-use ring::hkdf;
-use ring::signature::{Ed25519KeyPair, KeyPair};
 
 use super::claimants;
 use super::exceptions::{of_model, of_plan};
@@ -69,30 +67,23 @@ pub(super) struct Receipts {
     scrubs: Scrubs,
     backup: Option<BackupRow>,
     model_exception: Option<String>,
-    key: Ed25519KeyPair,
+    signer: Signer,
 }
 
 impl Receipts {
-    /// The key follows from the secret of the workspace, so every node and every restore has it.
     pub(super) fn new(context: &ReadContext<'_>) -> Result<Self, Error> {
-        let salt = hkdf::Salt::new(hkdf::HKDF_SHA256, b"acquaint receipt 1");
-        let (secret, mut seed) = (salt.extract(context.workspace.secret.bytes()), [0; 32]);
-        secret
-            .expand(&[], hkdf::HKDF_SHA256)
-            .and_then(|key| key.fill(&mut seed))
-            .map_err(unsigned)?;
         Ok(Self {
             workspace: context.workspace.name.clone(),
             namespaces: context.workspace.namespaces.clone(),
             scrubs: Scrubs::read(&context.view)?,
             backup: BackupRow::read(&context.view)?,
             model_exception: of_model(context.workspace.id, &context.view)?,
-            key: Ed25519KeyPair::from_seed_unchecked(&seed).map_err(unsigned)?,
+            signer: Signer::of(context.workspace)?,
         })
     }
 
     pub(super) fn public_key(&self) -> String {
-        BASE64URL_NOPAD.encode(self.key.public_key().as_ref())
+        self.signer.public_key()
     }
 
     pub(super) fn of(&self, mut row: ErasureRow) -> Result<ErasureBody, Error> {
@@ -130,10 +121,7 @@ impl Receipts {
         };
         let of_backup = self.backup.iter().flat_map(|one| backup_exceptions(one, &row.progress));
         body.exceptions.extend(of_backup.chain(self.model_exception.clone()));
-        let encode = |bytes: &[u8]| BASE64URL_NOPAD.encode(bytes);
-        let payload = serde_json::to_vec(&body).map_err(unsigned)?;
-        let signed = format!("{}.{}", encode(br#"{"alg":"EdDSA"}"#), encode(&payload));
-        body.signature = format!("{signed}.{}", encode(self.key.sign(signed.as_bytes()).as_ref()));
+        body.signature = self.signer.sign(&body)?;
         Ok(body)
     }
 }
@@ -163,8 +151,4 @@ fn backup_exceptions(backup: &BackupRow, progress: &ErasureProgress) -> Vec<Stri
         format!("The backup began anew in an empty target at {time}. If the earlier backup still exists, it can have the person, and lack this erasure.")
     });
     unconfirmed.into_iter().chain(restarted).collect()
-}
-
-fn unsigned(error: impl std::fmt::Display) -> Error {
-    Error::Inconsistent(format!("cannot sign a receipt: {error}"))
 }
