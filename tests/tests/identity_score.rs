@@ -86,11 +86,41 @@ async fn the_truth_of_the_generator_is_scored_without_owners() {
 
     let output = score(&server, &[]);
     let text = String::from_utf8_lossy(&output.stdout);
-    assert!(text.starts_with("Scored    100 messages"), "{output:?}");
+    assert!(text.starts_with("Harm ") && text.contains("Scored    100 messages"), "{output:?}");
     assert!(
         text.contains("Mixed") && !text.contains("Oracle") && !text.contains("Bound"),
         "{text}"
     );
+}
+
+#[tokio::test]
+async fn an_order_with_a_lent_card_harms_its_owner() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let card = json!({"externalIds": [
+        {"type": "loyalty_id", "id": "L1", "collection": "users", "encoding": "none"}]});
+    let order = |id: &str, who: &str, value: &str, context: &Value| {
+        json!({"type": "track", "event": "Order Completed", "messageId": id, who: value,
+            "context": context, "timestamp": "2026-05-01T08:00:00Z"})
+    };
+    let messages = [
+        order("ada-1", "userId", "ada", &card),
+        order("bob-1", "userId", "bob", &json!({})),
+        order("bob-2", "userId", "bob", &json!({})),
+        order("bob-3", "anonymousId", "till-1", &card),
+    ];
+    import(&server, &messages, ImportOptions { batch_messages: 25, in_flight: 1 }).await;
+    server.export_settled().await;
+    let truth = "messageId,person_id\nada-1,ada\nbob-1,bob\nbob-2,bob\nbob-3,bob\n";
+    std::fs::write(server.dir().join("truth.csv"), truth).unwrap();
+
+    let output = score(&server, &["--json"]);
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let expected = json!({
+        "customers": 2, "harmed": 1, "harmedShare": 0.5, "preventable": 0, "preventableShare": 0.0,
+        "harmedBy": {"order": 1, "conversation": 0, "trait": 0, "consent": 0},
+        "content": 4, "ownContent": 3, "ownContentShare": 0.75,
+    });
+    assert_eq!((&report["harm"], &report["flatMatching"]), (&expected, &expected));
 }
 
 #[tokio::test]

@@ -36,9 +36,9 @@ pub enum EvaluationError {
         /// The reason.
         source: serde_json::Error,
     },
-    /// A line of the export names an identifier that cannot be read.
+    /// A line of the export has an identifier or another value that cannot be read.
     #[error("cannot read line {line} of the export: {source}")]
-    Identifier {
+    Value {
         /// From 1.
         line: u64,
         /// The reason.

@@ -24,7 +24,7 @@ pub use error::{EvaluationError, Malformed};
 pub use live_evidence::{EvidenceReader, LiveEvidence};
 pub use orders::{OrdersReport, test_orders};
 pub use score::{
-    BCubedReport, BoundReport, ClassCount, LargestReport, MessagesReport, MixedProfile,
+    BCubedReport, BoundReport, ClassCount, Content, HarmReport, LargestReport, MessagesReport, MixedProfile,
     OracleReport, Owners, PairwiseReport, PersonsReport, ScoreReport, SpreadReport, Tally, Truth,
 };
 pub use what_if::{

@@ -1,7 +1,7 @@
 //! The report of `acquaint identity score` as text.
 
 use acquaint_evaluation::{
-    BoundReport, MessagesReport, MixedProfile, OracleReport, OrdersReport, ScoreReport,
+    BoundReport, HarmReport, MessagesReport, MixedProfile, OracleReport, OrdersReport, ScoreReport,
 };
 
 use crate::terminal::{counted, grouped, padded, printable};
@@ -29,11 +29,12 @@ pub(super) fn score_text(report: &ScoreReport) -> String {
     let spread = &report.profiles_per_person;
     let spread =
         format!("{:.2} per person, median {}, p99 {}", spread.mean, spread.median, spread.p99);
-    let mut rows = vec![
+    let mut rows = harm_rows(&report.harm, &report.flat_matching);
+    rows.extend([
         ("Scored", scored(&report.messages)),
         ("Pairwise", scores(pairs.precision, pairs.recall, pairs.f1)),
         ("B-cubed", scores(b_cubed.precision, b_cubed.recall, b_cubed.f1)),
-    ];
+    ]);
     rows.extend(report.oracle.iter().map(|oracle| ("Oracle", oracle_text(oracle))));
     rows.push(("Mixed", mixed));
     rows.extend(report.bound.iter().map(|bound| ("Bound", bound_text(bound))));
@@ -42,6 +43,43 @@ pub(super) fn score_text(report: &ScoreReport) -> String {
     rows.extend(left_out(&report.messages).into_iter().map(|text| ("Left out", text)));
     rows.extend(report.mixed_profiles.iter().map(|profile| ("", mixed_profile(profile))));
     rows.iter().map(|(label, text)| format!("{}{text}\n", padded(label, LABEL_WIDTH))).collect()
+}
+
+/// The harm and the own content, then both for flat matching.
+fn harm_rows(harm: &HarmReport, flat: &HarmReport) -> Vec<(&'static str, String)> {
+    let harmed = format!(
+        "{:.2} % of customers have another person's content in their profile ({} of {})",
+        100.0 * harm.harmed_share,
+        grouped(harm.harmed),
+        grouped(harm.customers)
+    );
+    let own = format!(
+        "{:.2} % of their own content is in their profile ({} of {})",
+        100.0 * harm.own_content_share,
+        grouped(harm.own_content),
+        counted(harm.content, "message")
+    );
+    let kinds = harm.harmed_by.iter();
+    let kinds: Vec<String> =
+        kinds.map(|(kind, count)| format!("{} {}", kind.as_str(), grouped(*count))).collect();
+    let preventable = format!(
+        "{:.2} % of customers have harm that names or identifiers could have prevented ({})",
+        100.0 * harm.preventable_share,
+        grouped(harm.preventable)
+    );
+    let flat = format!(
+        "harm {:.2} % · own content {:.2} % · preventable {:.2} %, by Segment's flat matching",
+        100.0 * flat.harmed_share,
+        100.0 * flat.own_content_share,
+        100.0 * flat.preventable_share
+    );
+    vec![
+        ("Harm", harmed),
+        ("Own", own),
+        ("Kinds", kinds.join(" · ")),
+        ("Prevent", preventable),
+        ("Baseline", flat),
+    ]
 }
 
 fn oracle_text(oracle: &OracleReport) -> String {
@@ -145,7 +183,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use acquaint_evaluation::{
-        BCubedReport, ClassCount, LargestReport, PairwiseReport, PersonsReport, SpreadReport,
+        BCubedReport, ClassCount, Content, LargestReport, PairwiseReport, PersonsReport, SpreadReport,
     };
     use expect_test::expect;
 
@@ -156,7 +194,20 @@ mod tests {
         let class = |messages, not_found, scored| ClassCount { messages, not_found, scored };
         let classes = [("ok".into(), class(1_000, 2, true)), ("bot".into(), class(20, 0, false))];
         let persons = [("p1".into(), 12), ("p2".into(), 3)];
+        let harm = |harmed, own_content| HarmReport {
+            customers: 100,
+            harmed,
+            harmed_share: harmed as f64 / 100.0,
+            harmed_by: BTreeMap::from([(Content::Order, harmed), (Content::Trait, 1)]),
+            preventable: harmed / 2,
+            preventable_share: harmed as f64 / 200.0,
+            content: 400,
+            own_content,
+            own_content_share: own_content as f64 / 400.0,
+        };
         let report = ScoreReport {
+            harm: harm(2, 380),
+            flat_matching: harm(12, 360),
             messages: MessagesReport {
                 scored: 998,
                 unattributed: 1,
@@ -207,6 +258,11 @@ mod tests {
             }],
         };
         expect![[r#"
+            Harm      2.00 % of customers have another person's content in their profile (2 of 100)
+            Own       95.00 % of their own content is in their profile (380 of 400 messages)
+            Kinds     order 2 · trait 1
+            Prevent   1.00 % of customers have harm that names or identifiers could have prevented (1)
+            Baseline  harm 12.00 % · own content 90.00 % · preventable 6.00 %, by Segment's flat matching
             Scored    998 messages of class ok, 1 without a profile and counted separately
             Pairwise  precision 0.9900 · recall 0.5000 · F1 0.6644
             B-cubed   precision 0.9800 · recall 0.6000 · F1 0.7443

@@ -49,11 +49,12 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use acquaint_profile::Region;
-    use serde_json::json;
+    use serde_json::Value;
 
     use super::super::owners::tests::owners;
     use super::super::report::ScoreReport;
     use super::super::tally::Tally;
+    use super::super::tests::line;
     use super::super::truth::tests::truth;
 
     /// Two persons with a login each, who share an address and a browser.
@@ -76,9 +77,8 @@ mod tests {
         let (truth, owners) = (truth(&rows), owners(OWNERS));
         let mut tally = Tally::new(&truth, &owners, Region::default()).unwrap();
         for (index, (_, identifiers)) in messages.iter().enumerate() {
-            let id = format!("m{index}");
-            let line = json!({ "interaction": { "messageId": id, "identifiers": identifiers } });
-            tally.line(line.to_string().as_bytes()).unwrap();
+            let line = line(&format!("m{index}"), None, identifiers, &Value::Null);
+            tally.line(line.as_bytes()).unwrap();
         }
         let bound = ScoreReport::new(tally, 0).bound.unwrap();
         (bound.pairs_right, bound.pairs_claimed, bound.mixed)

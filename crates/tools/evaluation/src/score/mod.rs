@@ -4,7 +4,8 @@
 //! truth ──┐
 //! owners ─┼─► Tally ─► joint counts ───► scores ─► ScoreReport
 //! export ─┘     ├────► the oracle's ───────┤
-//!               └────► the bound's ────────┘
+//!               ├────► the bound's ────────┤
+//!               └────► messages ─► harm ───┘    of the export, and of flat matching
 //! ```
 //!
 //! - Everything that is known of the partition comes from one export, so from one snapshot.
@@ -12,15 +13,23 @@
 
 mod bound;
 mod components;
+mod flat_matching;
+mod harm;
+mod message;
 mod numbering;
 mod oracle;
 mod owners;
 mod partition_scores;
 mod report;
+mod signs;
 mod table;
 mod tally;
+#[cfg(test)]
+mod tests;
 mod truth;
 
+pub use harm::HarmReport;
+pub use message::Content;
 pub use owners::Owners;
 pub use report::{
     BCubedReport, BoundReport, LargestReport, MessagesReport, MixedProfile, OracleReport,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use super::harm::HarmReport;
 use super::owners::Owners;
 use super::partition_scores::PartitionScores;
 use super::tally::{ClassCount, Partitions, Tally};
@@ -14,6 +15,10 @@ use crate::orders::OrdersReport;
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ScoreReport {
+    /// The customers who see another person's content, and the share of their own that they see.
+    pub harm: HarmReport,
+    /// The same for a resolver that works as Segment documents it.
+    pub flat_matching: HarmReport,
     /// The messages that the scores are about, and those left out.
     pub messages: MessagesReport,
     /// Scores over pairs of messages.
@@ -188,6 +193,8 @@ impl ScoreReport {
             classes: partitions.classes,
         };
         Self {
+            harm: partitions.harm,
+            flat_matching: partitions.flat_harm,
             messages,
             pairwise: PairwiseReport {
                 precision: live.precision(),

@@ -1,7 +1,7 @@
 //! Counts the interactions of an export by profile and person, in one pass.
 //!
 //! - The export has the profile and the identifiers of each interaction: the first give the
-//!   partition, the second the links of the oracle and of the bound.
+//!   partition, the second the links of the oracle, of the bound and of flat matching.
 //! - A message without a profile counts as a profile of its own.
 //! - A message id with other identifiers is another message for a node. The truth has it once, so
 //!   the first one in the export counts.
@@ -9,14 +9,19 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_profile::{Identifier, Namespaces, Region};
+use acquaint_api::profiles::InteractionBody;
+use acquaint_profile::{Identifier, MatchingKey, Namespaces, Region};
 use serde::Deserialize;
 
 use super::bound::bound_components;
+use super::flat_matching;
+use super::harm::HarmReport;
+use super::message::{Key, Message, Thing};
 use super::numbering::Numbering;
 use super::oracle::{Oracle, Place};
 use super::owners::Owners;
 use super::partition_scores::JointCounts;
+use super::signs::Signs;
 use super::truth::Truth;
 use crate::error::EvaluationError;
 
@@ -30,6 +35,8 @@ pub struct Tally<'a> {
     persons: Vec<Option<u32>>,
     oracle: Oracle,
     profiles: Numbering,
+    keys: Numbering,
+    key_namespaces: Numbering,
     found: BTreeMap<String, Found>,
     lines: u64,
     /// Messages of the export that are missing in the truth.
@@ -46,6 +53,7 @@ struct Found {
     profile: Option<u32>,
     /// `None` without a known identifier.
     place: Option<Place>,
+    message: Message,
 }
 
 /// The partitions of the scored messages.
@@ -55,6 +63,10 @@ pub(super) struct Partitions {
     pub(super) bound: JointCounts,
     /// Scored messages without a profile.
     pub(super) unattributed: u64,
+    /// The harm of the export, over the messages of all classes.
+    pub(super) harm: HarmReport,
+    /// The same for flat matching.
+    pub(super) flat_harm: HarmReport,
     pub(super) profiles: Numbering,
     pub(super) classes: BTreeMap<String, ClassCount>,
 }
@@ -79,10 +91,18 @@ enum Line {
         #[serde(default)]
         pending: bool,
     },
-    #[serde(rename_all = "camelCase")]
-    Interaction { profile_id: Option<String>, message_id: String, identifiers: Vec<String> },
+    Interaction(Box<Exported>),
     /// An operator fact, which is no message.
     Fact {},
+}
+
+/// An interaction and its profile.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Exported {
+    profile_id: Option<String>,
+    #[serde(flatten)]
+    body: InteractionBody,
 }
 
 impl<'a> Tally<'a> {
@@ -108,6 +128,8 @@ impl<'a> Tally<'a> {
             persons,
             oracle: Oracle::new(owners),
             profiles: Numbering::default(),
+            keys: Numbering::default(),
+            key_namespaces: Numbering::default(),
             found: BTreeMap::new(),
             lines: 0,
             unknown: 0,
@@ -129,45 +151,60 @@ impl<'a> Tally<'a> {
             .map_err(|source| EvaluationError::Export { line: self.lines, source })?;
         match line {
             Line::Profile { pending } => self.pending += u64::from(pending),
-            Line::Interaction { profile_id, message_id, identifiers } => {
-                self.interaction(profile_id.as_deref(), message_id, &identifiers)?
+            Line::Interaction(exported) => {
+                let counted = self.interaction(*exported);
+                counted.map_err(|source| EvaluationError::Value { line: self.lines, source })?;
             }
             Line::Fact {} => {}
         }
         Ok(())
     }
 
-    fn interaction(
-        &mut self,
-        profile: Option<&str>,
-        message: String,
-        identifiers: &[String],
-    ) -> Result<(), EvaluationError> {
-        let mut numbers = Vec::with_capacity(identifiers.len());
-        for text in identifiers {
-            let identifier: Identifier = text
-                .parse()
-                .map_err(|source| EvaluationError::Identifier { line: self.lines, source })?;
-            // Custom namespaces have no owners in the file.
-            if let Some((_, spec)) = self.namespaces.get(identifier.namespace.as_str()) {
-                let key = identifier.matching_key(spec, &self.region);
-                numbers.extend(self.owners.number(&key));
-            }
-        }
-        let truth = self.truth.messages.get(&message);
-        let person = truth.and_then(|truth| self.persons[truth.person? as usize]);
-        let place = self.oracle.observe(self.owners, person, &numbers);
-        if truth.is_none() {
+    fn interaction(&mut self, line: Exported) -> Result<(), acquaint_profile::Error> {
+        let identifiers = line.body.identifiers.iter().map(|text| self.matching_key(text));
+        let identifiers: Vec<MatchingKey> = identifiers.collect::<Result<_, _>>()?;
+        let numbers: Vec<u32> =
+            identifiers.iter().filter_map(|key| self.owners.number(key)).collect();
+        let id = line.body.message_id.clone();
+        let truth = self.truth.messages.get(&id).copied();
+        let owner = truth.and_then(|truth| self.persons[truth.person? as usize]);
+        let place = self.oracle.observe(self.owners, owner, &numbers);
+        let Some(truth) = truth else {
             self.unknown += 1;
             return Ok(());
-        }
-        if self.found.contains_key(&message) {
+        };
+        if self.found.contains_key(&id) {
             self.repeated += 1;
             return Ok(());
         }
-        let profile = profile.map(|profile| self.profiles.number(profile));
-        self.found.insert(message, Found { profile, place });
+        let profile = line.profile_id.map(|profile| self.profiles.number(&profile));
+        let keys = self.numbered(&identifiers);
+        let message = Message::read(line.body, truth.person, keys, &self.namespaces)?;
+        self.found.insert(id, Found { profile, place, message });
         Ok(())
+    }
+
+    /// The matching key of `namespace:value`. A value of a custom namespace is its own key.
+    fn matching_key(&self, text: &str) -> Result<MatchingKey, acquaint_profile::Error> {
+        let identifier: Identifier = text.parse()?;
+        Ok(match self.namespaces.get(identifier.namespace.as_str()) {
+            Some((_, spec)) => identifier.matching_key(spec, &self.region),
+            None => MatchingKey { namespace: identifier.namespace, value: identifier.value },
+        })
+    }
+
+    /// The distinct keys of a message in their order, without blocked values.
+    fn numbered(&mut self, identifiers: &[MatchingKey]) -> Vec<Key> {
+        let mut keys: Vec<Key> = Vec::with_capacity(identifiers.len());
+        for identifier in identifiers.iter().filter(|one| !flat_matching::is_blocked(&one.value)) {
+            let namespace = identifier.namespace.as_str();
+            let number = self.keys.number(&format!("{namespace}:{}", identifier.value));
+            if keys.iter().all(|key| key.number != number) {
+                let thing = Thing::of(namespace);
+                keys.push(Key { number, namespace: self.key_namespaces.number(namespace), thing });
+            }
+        }
+        keys
     }
 
     /// The partitions, once all lines are counted.
@@ -207,8 +244,19 @@ impl<'a> Tally<'a> {
             oracle.add(in_oracle, person);
             bound.add(in_bound, person);
         }
-        Partitions { live, oracle, bound, unattributed, profiles: self.profiles, classes }
+        let [harm, flat_harm] = harms(self.found, self.keys.len());
+        let profiles = self.profiles;
+        Partitions { live, oracle, bound, unattributed, harm, flat_harm, profiles, classes }
     }
+}
+
+/// The harm of the export, and that of flat matching on the same messages.
+fn harms(found: BTreeMap<String, Found>, keys: u32) -> [HarmReport; 2] {
+    let found = found.into_values().map(|found| (found.message, found.profile));
+    let (messages, live): (Vec<Message>, Vec<Option<u32>>) = found.unzip();
+    let flat = flat_matching::profiles(&messages, keys);
+    let signs = Signs::of(&messages);
+    [live, flat].map(|profiles| HarmReport::of(&messages, &profiles, &signs))
 }
 
 fn next(number: &mut u32) -> u32 {
@@ -223,15 +271,12 @@ mod tests {
     use serde_json::json;
 
     use super::super::owners::tests::owners;
+    use super::super::tests::line;
     use super::super::truth::tests::truth;
     use super::*;
 
     fn interaction(id: &str, profile: Option<&str>, identifiers: &[&str]) -> String {
-        let mut body = json!({ "messageId": id, "type": "track", "identifiers": identifiers });
-        if let Some(profile) = profile {
-            body["profileId"] = profile.into();
-        }
-        json!({ "interaction": body }).to_string()
+        line(id, profile, identifiers, &json!({}))
     }
 
     #[test]
