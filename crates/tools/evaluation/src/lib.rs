@@ -24,8 +24,9 @@ pub use error::{EvaluationError, Malformed};
 pub use live_evidence::{EvidenceReader, LiveEvidence};
 pub use orders::{OrdersReport, test_orders};
 pub use score::{
-    BCubedReport, BoundReport, ClassCount, Content, HarmReport, LargestReport, MessagesReport, MixedProfile,
-    OracleReport, Owners, PairwiseReport, PersonsReport, ScoreReport, SpreadReport, Tally, Truth,
+    BCubedReport, BoundReport, ClassCount, Content, HarmReport, LargestReport, MessagesReport,
+    MixedProfile, OracleReport, Owners, PairwiseReport, PersonsReport, ScoreReport, SpreadReport,
+    Tally, Truth,
 };
 pub use what_if::{
     Agreement, Example, LargestProfile, Link, MergesReport, MovesReport, Ownership, PartExample,

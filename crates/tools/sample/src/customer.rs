@@ -26,7 +26,13 @@ pub(crate) struct Customer {
     /// The later address, with its first day.
     pub(crate) new_email: Option<(u32, String)>,
     pub(crate) phone: Option<Phone>,
+    /// The number that the household shares.
+    pub(crate) landline: Option<String>,
+    /// The number of another customer, who makes some calls for this one.
+    pub(crate) helper_phone: Option<String>,
     pub(crate) loyalty_id: Option<String>,
+    /// The card of another member of the household, with which this one pays.
+    pub(crate) family_card: Option<String>,
     pub(crate) social: Option<String>,
     /// The cookies with their first days, in order.
     pub(crate) browsers: Vec<(u32, String)>,
@@ -44,6 +50,13 @@ pub(crate) struct Phone {
     pub(crate) digits: String,
     pub(crate) from_day: u32,
     pub(crate) to_day: u32,
+}
+
+impl Phone {
+    /// Whether its customer has it all year.
+    pub(crate) fn is_permanent(&self) -> bool {
+        self.from_day == 0 && self.to_day == DAYS
+    }
 }
 
 pub(crate) struct App {
@@ -71,9 +84,10 @@ impl Customer {
         }
     }
 
+    /// The mobile number, or else the landline.
     pub(crate) fn phone_on(&self, day: u32) -> Option<&str> {
-        let phone = self.phone.as_ref()?;
-        (phone.from_day..phone.to_day).contains(&day).then_some(phone.digits.as_str())
+        let mobile = self.phone.as_ref().filter(|one| (one.from_day..one.to_day).contains(&day));
+        mobile.map(|phone| phone.digits.as_str()).or(self.landline.as_deref())
     }
 
     pub(crate) fn browser_on(&self, day: u32) -> &str {
@@ -200,7 +214,10 @@ fn customer(seed: u64, number: u32, household: &Household, kind: Names) -> Custo
         user_id: (showcase || rng.percent(85)).then_some(user_id),
         new_email: (!showcase && rng.percent(8)).then_some((move_day, moved)),
         phone: phone(rng, number),
+        landline: None,
+        helper_phone: None,
         loyalty_id: (showcase || rng.percent(55)).then_some(loyalty_id),
+        family_card: None,
         social: (showcase || rng.percent(15)).then(|| names::social_handle(rng, &first, number)),
         browsers: browsers(rng),
         app: (showcase || rng.percent(40)).then(|| App {

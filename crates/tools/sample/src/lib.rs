@@ -11,8 +11,8 @@
 //! - The sample has exactly `interactions` distinct messages, and duplicates in addition.
 //! - Lines are in order of arrival, which differs from the order of time.
 //! - The first customer is the showcase: it uses every channel and shares no identifier.
-//! - The bytes of [`generate`] are frozen, for tests and benchmarks. [`generate_until`] is for
-//!   people to look at, and may change between versions.
+//! - [`generate`] is for tests and benchmarks, so a test holds its bytes. It also has landlines,
+//!   family cards and calls for others. [`generate_until`] is for people to look at.
 
 mod calendar;
 mod catalog;
@@ -23,6 +23,7 @@ mod names;
 mod options;
 mod rng;
 mod sample;
+mod sharing;
 mod showcase;
 mod spelling;
 #[cfg(test)]

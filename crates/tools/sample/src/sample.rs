@@ -9,6 +9,7 @@ use crate::line::Line;
 use crate::names::Names;
 use crate::options::Options;
 use crate::rng::Rng;
+use crate::sharing;
 use crate::showcase::Showcase;
 
 /// One of so many messages is delivered twice.
@@ -29,22 +30,24 @@ pub struct Sample {
 
 /// Generates a sample of the year 2025.
 pub fn generate(options: &Options) -> Sample {
-    build(options, Names::Invented, SHOWCASE_WEIGHT, |journey| journey.run())
+    let mut population = Population::new(options, Names::Invented);
+    sharing::share(&mut population.customers, options.seed);
+    build(options, &population, SHOWCASE_WEIGHT, |journey| journey.run())
 }
 
 /// Generates a sample whose year ends at this time. Its customers have everyday names and whole
 /// stories: deliveries, conversations, tickets and promises. Another end changes only the times.
 pub fn generate_until(options: &Options, end: jiff::Timestamp) -> Sample {
-    build(options, Names::Everyday, 2 * SHOWCASE_WEIGHT, |journey| journey.run_until(end))
+    let population = Population::new(options, Names::Everyday);
+    build(options, &population, 2 * SHOWCASE_WEIGHT, |journey| journey.run_until(end))
 }
 
 fn build(
     options: &Options,
-    names: Names,
+    population: &Population,
     showcase_weight: u64,
     run: impl Fn(Journey<'_>),
 ) -> Sample {
-    let population = Population::new(options, names);
     let budgets = population.budgets(options.interactions, showcase_weight);
     let mut lines = Vec::with_capacity(options.interactions as usize);
     for (customer, budget) in population.customers.iter().zip(budgets) {

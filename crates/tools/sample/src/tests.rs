@@ -37,8 +37,8 @@ fn the_bytes_are_frozen() {
         let options = Options { customers: 50, interactions: 1_500, seed };
         HEXLOWER.encode(&Sha256::digest(bytes(&options)))
     };
-    assert_eq!(digest(1), "0d1d052428f72b65cc4395a18b2cc332bec51d06fda7033b6f7b2860311d1e77");
-    assert_eq!(digest(7), "449fd4676792fbbfc480626998ae88e16196e8cbc8e5265c218c8ee5b230884f");
+    assert_eq!(digest(1), "a656708a76501000bf74593c3a2606cf888ca7e909433463654464cd0221fabe");
+    assert_eq!(digest(7), "2ee1de0a310ffff177856b370164ae5ec4ac69184c2f8bc6ea47017d71b24420");
 }
 
 #[test]
@@ -147,6 +147,39 @@ fn devices_and_mailboxes_are_shared_and_numbers_change_hands() {
     assert!(shared("tab-", 2));
     assert!(shared("family.", 2));
     assert!(owners.iter().any(|(id, customers)| id.len() == 10 && customers.len() == 2));
+}
+
+/// The customers and households with a message that has a card or a number, by its value.
+fn users(sample: &Sample, namespace: &str) -> BTreeMap<String, BTreeSet<(u32, u32)>> {
+    let mut users: BTreeMap<String, BTreeSet<(u32, u32)>> = BTreeMap::new();
+    for (line, message) in sample.lines.iter().zip(messages(sample)) {
+        let ids = message["context"]["externalIds"].as_array().into_iter().flatten();
+        let ids = ids.filter(|id| id["type"] == namespace).map(|id| &id["id"]);
+        for id in ids.chain([&message["traits"][namespace]]).filter_map(Value::as_str) {
+            let digits = String::from_iter(id.matches(char::is_numeric));
+            let value = digits[digits.len().saturating_sub(10)..].to_owned();
+            users.entry(value).or_default().insert((line.household, line.customer));
+        }
+    }
+    users
+}
+
+#[test]
+fn families_share_cards_and_numbers_and_strangers_only_numbers() {
+    let sample = generate(&Options { customers: 1_000, interactions: 30_000, seed: 1 });
+    let count = |namespace: &str, is_one_household: bool| {
+        let users = users(&sample, namespace).into_values().filter(|users| users.len() > 1);
+        let households = users.map(|users| BTreeSet::from_iter(users.iter().map(|user| user.0)));
+        households.filter(|households| (households.len() == 1) == is_one_household).count()
+    };
+    assert!(count("loyalty_id", true) > 25);
+    assert_eq!(count("loyalty_id", false), 0);
+    assert!(count("phone", true) > 50);
+    assert!(count("phone", false) > 25);
+    for namespace in ["loyalty_id", "phone"] {
+        let mut users = users(&sample, namespace).into_values();
+        assert!(users.all(|users| users.len() == 1 || !users.contains(&(0, 0))), "the showcase");
+    }
 }
 
 #[test]

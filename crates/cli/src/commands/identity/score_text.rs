@@ -183,7 +183,8 @@ mod tests {
     use std::collections::BTreeMap;
 
     use acquaint_evaluation::{
-        BCubedReport, ClassCount, Content, LargestReport, PairwiseReport, PersonsReport, SpreadReport,
+        BCubedReport, ClassCount, Content, LargestReport, PairwiseReport, PersonsReport,
+        SpreadReport,
     };
     use expect_test::expect;
 

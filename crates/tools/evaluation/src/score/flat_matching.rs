@@ -60,7 +60,8 @@ pub(super) fn profiles(messages: &[Message], keys: u32) -> Vec<Option<u32>> {
         graph.receive(message);
     }
     // A message never loses its first key, so it is in the profile of this key.
-    let profile = |message: &Message| Some(graph.components.component(message.keys.first()?.number));
+    let profile =
+        |message: &Message| Some(graph.components.component(message.keys.first()?.number));
     messages.iter().map(profile).collect()
 }
 

@@ -19,6 +19,8 @@ use crate::rng::Rng;
 pub(crate) struct Journey<'a> {
     customer: &'a Customer,
     rng: Rng,
+    /// Decides on shared numbers and cards, so that these change none of the other messages.
+    sharing: Rng,
     budget: u32,
     lines: &'a mut Vec<Line>,
     orders: u32,
@@ -61,7 +63,8 @@ impl<'a> Journey<'a> {
         lines: &'a mut Vec<Line>,
     ) -> Self {
         let rng = Rng::new(seed, "journey", customer.number);
-        Self { rng, customer, budget, lines, orders: 0, stories: None }
+        let sharing = Rng::new(seed, "sharing", customer.number);
+        Self { rng, sharing, customer, budget, lines, orders: 0, stories: None }
     }
 
     pub(crate) fn run(mut self) {

@@ -6,12 +6,24 @@ use super::Journey;
 use super::message::{Draft, hundredths, money};
 use crate::{spelling, words};
 
+/// The share of a helped customer's calls that her helper makes.
+const BY_HELPER_PERCENT: u64 = 50;
+/// The share of the calls from home, if there is a landline.
+const BY_LANDLINE_PERCENT: u64 = 40;
+/// The share of the calls in which the agent notes the name of the customer.
+const NAMED_PERCENT: u64 = 50;
+
 impl Journey<'_> {
     pub(super) fn phone_call(&mut self, at: i64) {
-        let Some(digits) = self.customer.phone_on(Self::day(at)).map(str::to_owned) else {
+        let customer = self.customer;
+        let helper = customer.helper_phone.as_deref();
+        let helper = helper.filter(|_| self.sharing.percent(BY_HELPER_PERCENT));
+        let landline = customer.landline.as_deref();
+        let landline = landline.filter(|_| self.sharing.percent(BY_LANDLINE_PERCENT));
+        let Some(digits) = helper.or(landline).or(customer.phone_on(Self::day(at))) else {
             return self.chat(at);
         };
-        let caller = spelling::phone(&mut self.rng, &digits);
+        let caller = spelling::phone(&mut self.rng, digits);
         let sentiment = self.sentiment();
         let product = self.liked_product();
         let call = json!({
@@ -23,10 +35,16 @@ impl Journey<'_> {
         let draft = Draft::track("Call Ended", "phone", at, call).external("phone", &caller);
         // The agent finds the account in 30 % of the calls.
         let found = self.rng.percent(30);
-        let draft = match &self.customer.user_id {
+        let mut draft = match &customer.user_id {
             Some(user_id) if found => draft.with("userId", user_id.as_str()),
+            // A helper has to say whom the call is about.
+            _ if helper.is_some() => draft.external("email", customer.email_on(Self::day(at))),
             _ => draft,
         };
+        if !customer.is_showcase() && self.sharing.percent(NAMED_PERCENT) {
+            let name = json!({ "firstName": customer.first, "lastName": customer.last });
+            draft = draft.context("traits", name);
+        }
         self.emit(draft);
         if sentiment < -30 && self.orders > 0 {
             let at = self.later(at);

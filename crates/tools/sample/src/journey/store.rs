@@ -6,6 +6,9 @@ use super::Journey;
 use super::message::{Draft, hundredths};
 use crate::spelling;
 
+/// The share of the purchases with a family card whose receipt goes to the buyer's own address.
+const RECEIPT_PERCENT: u64 = 30;
+
 impl Journey<'_> {
     pub(super) fn purchase_at_till(&mut self, at: i64) {
         let customer = self.customer;
@@ -13,7 +16,12 @@ impl Journey<'_> {
         let order =
             self.order("pos", at, product).context("store", json!({ "id": customer.store }));
         let email = customer.email_on(Self::day(at)).to_owned();
-        let order = match &customer.loyalty_id {
+        let order = match customer.loyalty_id.as_ref().or(customer.family_card.as_ref()) {
+            Some(card)
+                if customer.loyalty_id.is_none() && self.sharing.percent(RECEIPT_PERCENT) =>
+            {
+                order.external("loyalty_id", card).external("email", &email)
+            }
             Some(card) => order.external("loyalty_id", card),
             // Without a card the cashier enters an email address, with some typing errors.
             None if self.rng.percent(15) => {
