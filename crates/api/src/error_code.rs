@@ -67,7 +67,7 @@ pub enum ErrorCode {
     RulesConflict,
     /// The state of the cluster does not allow the operation.
     ClusterConflict,
-    /// The changes after a cursor have been deleted.
+    /// The changes after a cursor have been deleted, or a list cannot go on after a page.
     CursorExpired,
     /// The key exceeds a rate limit, or the workspace a quota.
     RateLimited,

@@ -39,7 +39,6 @@ mod error_code;
 pub mod experience;
 #[cfg(test)]
 mod fuzz;
-mod kept_orders;
 pub mod keys;
 mod lifecycle;
 pub mod limits;
@@ -54,13 +53,13 @@ pub mod review;
 pub mod search;
 mod service;
 mod service_error;
+mod shown_pages;
 pub mod story;
 mod token;
 pub mod tracking;
 
 pub use cluster::warning::WarningBody;
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
-pub use kept_orders::{KeptKey, KeptOrder, KeptOrders};
 pub use lifecycle::{erasure, imports, retention, scrub};
 pub use page_token::PageToken;
 pub use position::Position;
@@ -69,4 +68,5 @@ pub use profiles::{ProfileQuery, TimelineQuery};
 pub use read_options::ReadOptions;
 pub use service::{NdjsonStream, Reply, Service};
 pub use service_error::ServiceError;
+pub use shown_pages::{ListChanged, Shown, ShownPages};
 pub use token::{TokenError, TokenOrigin};

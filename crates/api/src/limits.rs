@@ -78,12 +78,10 @@ pub const KEY_PURPOSES_MAX: usize = 32;
 pub const SEARCH_PAGE_MAX: usize = 100;
 /// The default page size of a search.
 pub const SEARCH_PAGE_DEFAULT: usize = 20;
-/// The customers of a search or a ranking whose order a node keeps for further pages.
-pub const KEPT_ORDER_CUSTOMERS_MAX: usize = 250_000;
-/// The customers in all kept orders of one kind of list. Each takes 16 bytes.
-pub const KEPT_ORDERS_CUSTOMERS_MAX: usize = 1_000_000;
-/// The number of these orders.
-pub const KEPT_ORDERS_MAX: usize = 1_000;
+/// The shown entries of one sorted list that a node keeps for its further pages.
+pub const SHOWN_ENTRIES_MAX: usize = 250_000;
+/// The same for all lists of one kind. Each takes 8 bytes.
+pub const SHOWN_ENTRIES_OF_NODE_MAX: usize = 2_000_000;
 /// The maximum number of facets of a search.
 pub const SEARCH_FACETS_MAX: usize = 10;
 /// The maximum size of a page of candidates, hubs or merges.

@@ -57,6 +57,7 @@ macro_rules! measures_operations {
                 response: 200 RankingBody = "A page of the sorted customers.",
                 error: 400 = "The request is invalid.",
                 error: 404 = "The segment is unknown.",
+                error: 410 = "The list has changed, and must be read from its first page.",
             }
 
             /// Get the stages and the touchpoints of a population.

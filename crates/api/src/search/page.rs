@@ -10,7 +10,7 @@ const KIND: u8 = b's';
 
 /// The position after the last customer of a page. Clients see an opaque text.
 ///
-/// The position is a sort key and a part of a profile id, in the order that the first page had.
+/// The position is a sort key and a part of a profile id: the lowest one of all pages so far.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SearchPage {
     /// The [`digest`](crate::PageToken::digest) of the query and the order.
@@ -23,8 +23,8 @@ pub struct SearchPage {
     pub key: u64,
     /// The order among customers with the same sort key.
     pub tie: u64,
-    /// The name of the [kept order](crate::KeptOrders).
-    pub order: u64,
+    /// The checksum of the [shown customers](crate::ShownPages).
+    pub shown: u64,
 }
 
 impl fmt::Display for SearchPage {
@@ -39,7 +39,7 @@ impl fmt::Display for SearchPage {
         seal.put(&self.time.to_be_bytes());
         seal.put(&self.key.to_be_bytes());
         seal.put(&self.tie.to_be_bytes());
-        seal.put(&self.order.to_be_bytes());
+        seal.put(&self.shown.to_be_bytes());
         f.write_str(&seal.text())
     }
 }
@@ -60,9 +60,9 @@ impl FromStr for SearchPage {
         let time = i64::from_be_bytes(reader.take()?);
         let key = u64::from_be_bytes(reader.take()?);
         let tie = u64::from_be_bytes(reader.take()?);
-        let order = u64::from_be_bytes(reader.take()?);
+        let shown = u64::from_be_bytes(reader.take()?);
         reader.finish()?;
-        Ok(Self { query, matching, time, key, tie, order })
+        Ok(Self { query, matching, time, key, tie, shown })
     }
 }
 
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn a_token_is_parsed_and_is_no_other_token() {
         for matching in [Matching::Exact, Matching::Similar, Matching::Partial] {
-            let page = SearchPage { query: 5, matching, time: -1, key: u64::MAX, tie: 7, order: 3 };
+            let page = SearchPage { query: 5, matching, time: -1, key: u64::MAX, tie: 7, shown: 3 };
             let text = page.to_string();
             assert_eq!(text.parse::<SearchPage>().unwrap(), page);
             assert_eq!(text.parse::<crate::PageToken>(), Err(TokenError::OtherKind));

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use acquaint_api::{ErrorCode, ErrorDetail, ServiceError, Successors, TokenError};
+use acquaint_api::{ErrorCode, ErrorDetail, ListChanged, ServiceError, Successors, TokenError};
 
 use crate::PartError;
 
@@ -206,6 +206,12 @@ impl From<acquaint_storage::Error> for Error {
 impl From<TokenError> for Error {
     fn from(error: TokenError) -> Self {
         Self::refused(ErrorCode::InvalidToken, error.to_string())
+    }
+}
+
+impl From<ListChanged> for Error {
+    fn from(error: ListChanged) -> Self {
+        Self::refused(ErrorCode::CursorExpired, error.to_string())
     }
 }
 

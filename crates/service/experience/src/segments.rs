@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
-use acquaint_api::{ErrorCode, KeptOrders};
+use acquaint_api::{ErrorCode, ShownPages};
 use acquaint_audit::Audit;
 use acquaint_customer_view::Reads;
 use acquaint_error::Error;
@@ -62,8 +62,8 @@ pub(crate) struct Results {
     pub(crate) has_short_turns: AtomicBool,
     /// Held while this node changes definitions.
     pub(crate) defining: tokio::sync::Mutex<()>,
-    /// The orders of rankings with further pages.
-    pub(crate) orders: KeptOrders,
+    /// The pages of rankings that have further ones.
+    pub(crate) pages: ShownPages,
 }
 
 /// The progress after the last step.

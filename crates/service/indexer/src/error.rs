@@ -24,6 +24,7 @@ pub fn index_error(error: SearchError) -> Error {
         SearchError::Page(_) | SearchError::OtherPage => {
             Error::refused(ErrorCode::InvalidToken, message)
         }
+        SearchError::Changed(changed) => changed.into(),
         SearchError::Building | SearchError::Damaged => Error::Unavailable { message },
         error => IndexFailure(error).into(),
     }

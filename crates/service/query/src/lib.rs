@@ -15,6 +15,7 @@ mod recall;
 mod record;
 pub mod render;
 mod story_page;
+mod story_places;
 mod tally;
 pub mod timeline_page;
 

@@ -7,7 +7,7 @@ use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
 use acquaint_api::profiles::{
     ExplanationBody, GraphBody, IdentifiersBody, ProfileBody, Section, TimelinePage,
 };
-use acquaint_api::{ErrorCode, KeptOrders, ProfileKey};
+use acquaint_api::{ErrorCode, ProfileKey, ShownPages};
 use acquaint_audit::Audit;
 use acquaint_customer_view::{
     ReadContext, Reads, TimelineOptions, check_page, profile_id, timeline,
@@ -37,8 +37,8 @@ pub struct Query {
     pub(crate) reads: Arc<Reads>,
     /// The cache of lookup responses.
     answers: AnswerCache,
-    /// The orders of stories with further pages.
-    pub(crate) story_orders: Arc<KeptOrders>,
+    /// The pages of stories that have further ones.
+    pub(crate) story_pages: Arc<ShownPages>,
     pub(crate) metrics: Metrics,
 }
 
@@ -55,7 +55,7 @@ impl Query {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
             usage: Arc::clone(usage),
-            story_orders: Arc::default(),
+            story_pages: Arc::default(),
             answers: AnswerCache::new(config.answers_bytes_max),
             reads: Arc::clone(reads),
             metrics: Metrics::new(local.counters().registry())?,

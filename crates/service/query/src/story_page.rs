@@ -1,6 +1,5 @@
 //! Pages of the orders, matters or conversations of a customer.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Disclosed, now};
@@ -9,7 +8,7 @@ use acquaint_api::story::{
     ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrderState,
     OrdersPage, Period, StoryQuery,
 };
-use acquaint_api::{ErrorCode, KeptKey, KeptOrders, PageToken, ProfileKey};
+use acquaint_api::{ErrorCode, PageToken, ProfileKey, ShownPages};
 use acquaint_customer_view::{
     Depth, ReadContext, TimelineOptions, Told, check_page, page_size, profile_id, time, unwritten,
 };
@@ -18,9 +17,9 @@ use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Timestamp, Zone};
 use acquaint_story::{Conversation, Matter, Order};
 use bytes::Bytes;
-use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::render::time_zone::{time_zone, zone};
+use crate::story_places::{Paging, Place};
 use crate::tally::{CONVERSATION, Tally};
 use crate::{Query, render};
 
@@ -65,26 +64,10 @@ impl Query {
     ) -> Result<Bytes, Error> {
         let period = Period { from: query.from.clone(), to: query.to.clone() };
         let period = self.instants(caller, period)?;
-        let orders = Arc::clone(&self.story_orders);
-        let request = Request::new(part, query, period, caller.workspace.0, orders)?;
+        let pages = Arc::clone(&self.story_pages);
+        let request = Request::new(part, query, period, caller.workspace.0, pages)?;
         self.usage.check_lookups(caller, 1)?;
         self.reads.read(caller, Action::ReadStory, move |context| request.json(context, &key)).await
-    }
-}
-
-/// The place of an entry in its list.
-struct Place {
-    /// A hash of its id and its beginning, which later steps do not change.
-    id: u64,
-    /// Whether it is behind the open ones.
-    is_behind: bool,
-    updated: Timestamp,
-}
-
-impl Place {
-    fn new(id: Option<&str>, begun: Timestamp, updated: Timestamp) -> Self {
-        let id = xxh3_64_with_seed(id.unwrap_or_default().as_bytes(), begun.0.cast_unsigned());
-        Self { id, is_behind: false, updated }
     }
 }
 
@@ -96,7 +79,7 @@ struct Request {
     /// The digest of the part and the filters.
     digest: u32,
     workspace: u32,
-    orders: Arc<KeptOrders>,
+    pages: Arc<ShownPages>,
 }
 
 impl Request {
@@ -105,7 +88,7 @@ impl Request {
         query: StoryQuery,
         period: Period,
         workspace: u32,
-        orders: Arc<KeptOrders>,
+        pages: Arc<ShownPages>,
     ) -> Result<Self, Error> {
         let Period { from, to } = period;
         let (states, state) = (part.states(), query.state.as_deref());
@@ -122,7 +105,7 @@ impl Request {
         let limit = page_size(query.limit, STORY_PAGE_DEFAULT, STORY_PAGE_MAX)?;
         let (from, to) = (time("from", from.as_deref())?, time("to", to.as_deref())?);
         let period = TimelineOptions { from, to, ..TimelineOptions::default() };
-        Ok(Self { part, query, period, limit, digest, workspace, orders })
+        Ok(Self { part, query, period, limit, digest, workspace, pages })
     }
 
     fn json(&self, context: &ReadContext<'_>, key: &ProfileKey) -> Result<Bytes, Error> {
@@ -139,7 +122,7 @@ impl Request {
         let json = match self.part {
             StoryPart::Orders => {
                 let (orders, total, next) =
-                    self.page(story.orders, |one| self.order(one, &mut tally));
+                    self.page(story.orders, |one| self.order(one, &mut tally))?;
                 let page = OrdersPage {
                     id,
                     orders,
@@ -158,7 +141,7 @@ impl Request {
             StoryPart::Matters => {
                 let at = now();
                 let wanted = |one| self.matter(one, &disclosed, at, zone(context), &mut tally);
-                let (matters, total, next) = self.page(story.matters, wanted);
+                let (matters, total, next) = self.page(story.matters, wanted)?;
                 let page = MattersPage {
                     id,
                     matters,
@@ -176,7 +159,7 @@ impl Request {
             }
             StoryPart::Conversations => {
                 let wanted = |one| self.conversation(one, &mut tally);
-                let (conversations, total, next) = self.page(story.conversations, wanted);
+                let (conversations, total, next) = self.page(story.conversations, wanted)?;
                 let page = ConversationsPage {
                     id,
                     conversations,
@@ -257,52 +240,16 @@ impl Request {
     }
 
     /// The requested page of a sorted list, the number of all wanted entries, and the next token.
-    /// Entries keep the ranks that they had at the first page, so a step that moves an order to the
-    /// front does not hide it from a later page.
     fn page<T, Body>(
         &self,
         entries: Vec<T>,
         wanted: impl FnMut(T) -> Option<(Place, Body)>,
-    ) -> (Vec<Body>, usize, Option<PageToken>) {
-        let (places, bodies): (Vec<_>, Vec<_>) = entries.into_iter().filter_map(wanted).unzip();
-        let (start, name) = self.query.page.map(read_token).unzip();
-        let kept = name.and_then(|name| self.orders.get(self.workspace, name));
-        let ranks = ranks(&places);
-        let rank =
-            |&(id, own): &KeptKey| kept.as_ref().and_then(|kept| kept.key(id)).unwrap_or(own);
-        let mut page = Vec::from_iter(ranks.iter().map(rank).zip(bodies));
-        page.retain(|(rank, _)| Some(*rank) > start);
-        page.sort_by_key(|(rank, _)| *rank);
-        let next = (page.len() > self.limit).then(|| {
-            let name = name.unwrap_or_else(|| self.orders.keep(self.workspace, ranks));
-            let time = page[self.limit - 1].0.cast_signed();
-            PageToken { query: self.digest, time, row: u128::from(name).to_be_bytes() }
-        });
-        let bodies = page.into_iter().take(self.limit).map(|(_, body)| body);
-        (bodies.collect(), places.len(), next)
+    ) -> Result<(Vec<Body>, usize, Option<PageToken>), Error> {
+        let entries = Vec::from_iter(entries.into_iter().filter_map(wanted));
+        let total = entries.len();
+        let Self { limit, digest, workspace, .. } = *self;
+        let paging = Paging { pages: &self.pages, workspace, digest, limit };
+        let (bodies, next) = paging.page(entries, self.query.page)?;
+        Ok((bodies, total, next))
     }
-}
-
-/// The rank of the last entry before a page, and the name of the kept order.
-fn read_token(token: PageToken) -> (u64, u64) {
-    (token.time.cast_unsigned(), u128::from_be_bytes(token.row) as u64)
-}
-
-/// A distinct id and a rising rank for each place of a sorted list. A rank has the place itself,
-/// so new entries shift no page, also on a node without the kept order.
-fn ranks(places: &[Place]) -> Vec<KeptKey> {
-    const TIME_MAX: i64 = (1 << 48) - 1;
-    let mut ids = BTreeSet::new();
-    let mut ranks = Vec::<KeptKey>::with_capacity(places.len());
-    for place in places {
-        let mut id = place.id;
-        while !ids.insert(id) {
-            id = id.wrapping_add(1);
-        }
-        // The lowest 15 bits number the entries of one time.
-        let age = (TIME_MAX - place.updated.0.clamp(0, TIME_MAX)).cast_unsigned();
-        let first = (u64::from(place.is_behind) << 63) | (age << 15);
-        ranks.push((id, ranks.last().map_or(first, |(_, last)| first.max(last + 1))));
-    }
-    ranks
 }

@@ -1,5 +1,6 @@
 //! The errors of the search.
 
+use acquaint_api::ListChanged;
 use tantivy::TantivyError;
 use tantivy::directory::error::OpenReadError;
 
@@ -24,6 +25,10 @@ pub enum Error {
     /// The page token belongs to another query.
     #[error("the page token belongs to another search: repeat the search without `page`")]
     OtherPage,
+
+    /// The page could leave a customer out.
+    #[error(transparent)]
+    Changed(#[from] ListChanged),
 
     /// There is no complete index yet.
     #[error("the search index is being built")]
@@ -67,7 +72,10 @@ impl Error {
 
     /// Whether the request has caused the error.
     pub(crate) fn is_of_request(&self) -> bool {
-        matches!(self, Self::Query(_) | Self::Invalid(_) | Self::Page(_) | Self::OtherPage)
+        matches!(
+            self,
+            Self::Query(_) | Self::Invalid(_) | Self::Page(_) | Self::OtherPage | Self::Changed(_)
+        )
     }
 
     /// Whether the operating system has refused an access. This says nothing about the content.

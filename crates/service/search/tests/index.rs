@@ -428,12 +428,38 @@ fn pages_leave_nobody_out_while_customers_visit() {
                 index = open(directory.path());
             }
         }
-        let expected = Vec::from_iter((1..=9).rev().map(|number| id(number).to_string()));
-        match is_restarted {
-            true => assert!(expected.iter().all(|id| read.contains(id)), "{read:?}"),
-            false => assert_eq!(read, expected),
-        }
+        let mut expected = Vec::from_iter((1..=9).map(|number| id(number).to_string()));
+        expected.sort();
+        read.sort();
+        assert_eq!(read, expected, "restarted: {is_restarted}");
     }
+}
+
+#[test]
+fn a_node_without_the_earlier_pages_skips_nobody_in_silence() {
+    let search = |index: &SearchIndex, page: Option<String>| {
+        let sort = Some("orders".to_owned());
+        let query = "anna".to_owned();
+        let request = SearchRequest { query, limit: Some(2), sort, page, ..Default::default() };
+        let now = Timestamp(86_400_000 * 300);
+        index.search(WORKSPACE, Visibility::everything(), NameRules::standard(), &request, now)
+    };
+    let buyer = |number: u8, orders| ProfileDocument { orders, ..document(number, "Anna") };
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    index.begin_build(Vec::new()).unwrap();
+    let all = (1..=5).map(|number| buyer(number, u64::from(number)));
+    index.finish_build(update(all.collect(), b"built")).unwrap();
+    let next = search(&index, None).unwrap().next.map(|next| next.to_string());
+
+    // An import gives the last customer the most orders, without a visit.
+    index.update(update(vec![buyer(1, 9)], b"imported")).unwrap();
+    let second = search(&index, next.clone()).unwrap().customers;
+    let ids = Vec::from_iter(second.into_iter().map(|customer| customer.id));
+    assert_eq!(ids, [id(1).to_string(), id(3).to_string()]);
+    drop(index);
+    let error = search(&open(directory.path()), next).unwrap_err();
+    assert!(error.to_string().contains("begin again without `page`"), "{error}");
 }
 
 #[test]

@@ -1,15 +1,14 @@
 //! The customers behind a measure in the order of their values or days.
 //!
 //! A pass over the population keeps one page. Only its customers are read, for names and texts.
-//! Later pages sort by the [kept keys](acquaint_api::KeptOrders) of the first.
+//! A later page leaves out the [shown customers](acquaint_api::ShownPages).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
-use acquaint_api::KeptOrders;
 use acquaint_api::experience::{MeasureQuery, RankedCustomerBody, RankingBody};
-use acquaint_api::limits::{KEPT_ORDER_CUSTOMERS_MAX, MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
+use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX};
 use acquaint_customer_view::page_size;
 use acquaint_error::Error;
 use acquaint_experience_model::{By, Selection, Share};
@@ -68,23 +67,23 @@ impl Order {
 }
 
 impl Rank {
-    /// The token of the page after this place in a kept order.
-    fn token(self, order: u64) -> String {
-        format!("{}.{}.{order}", ProfileId(stored(self.id)), self.key)
+    /// The token of the page after this place, with the checksum of the shown customers.
+    fn token(self, shown: u64) -> String {
+        format!("{}.{}.{shown}", ProfileId(stored(self.id)), self.key)
     }
 
     fn of_token(token: &str) -> Result<(Self, u64), Error> {
         let read = || {
             let (id, rest) = token.split_once('.')?;
-            let (key, order) = rest.split_once('.')?;
+            let (key, shown) = rest.split_once('.')?;
             let ProfileId(id) = id.parse().ok()?;
-            Some((Self { key: key.parse().ok()?, id: IdentifierId(id.0) }, order.parse().ok()?))
+            Some((Self { key: key.parse().ok()?, id: IdentifierId(id.0) }, shown.parse().ok()?))
         };
         read().ok_or_else(Error::unknown_page)
     }
 }
 
-/// The part of a profile id that a kept order has.
+/// The part of a profile id that names a shown customer.
 fn short(id: IdentifierId) -> u64 {
     let [a, b, c, d, e, f, g, h, ..] = id.0;
     u64::from_be_bytes([a, b, c, d, e, f, g, h])
@@ -101,9 +100,8 @@ impl Segments {
     ) -> Result<RankingBody, Error> {
         let (question, warnings) = self.question(caller, name, query)?;
         let order = Order::parse(order)?;
-        let (after, name) = query.page.as_deref().map(Rank::of_token).transpose()?.unzip();
+        let (after, checksum) = query.page.as_deref().map(Rank::of_token).transpose()?.unzip();
         let workspace = caller.workspace.0;
-        let kept = name.and_then(|name| self.results.orders.get(workspace, name));
         let segments = Arc::clone(self);
         let limit = page_size(query.limit, MEMBERS_PAGE_DEFAULT, RANKING_PAGE_MAX)?;
         let (segment, query) = (query.segment.clone(), query.clone());
@@ -122,22 +120,16 @@ impl Segments {
             let Some(selection) = population.select(&question, &query)? else { return Ok(page) };
             page.when = population.condition(&selection, question.by, &query);
             let mut first = BTreeMap::new();
-            let mut keys = Vec::new();
+            let mut shown = segments.results.pages.before(workspace, checksum);
             population.for_each(None, |id, encoded| {
                 if selection.can_include(encoded.outline())
                     && let Some(share) = selection.share(&encoded.contribution()?)
                 {
                     page.total += 1;
-                    let key = match &kept {
-                        // Whoever has joined the list since its first page comes last.
-                        Some(kept) => kept.key(short(id)).map_or(i64::MAX, u64::cast_signed),
-                        None => order.key(&share),
-                    };
-                    if after.is_none() && keys.len() <= KEPT_ORDER_CUSTOMERS_MAX {
-                        keys.push((short(id), key.cast_unsigned()));
+                    let rank = Rank { key: order.key(&share), id };
+                    if !shown.has(short(id), Some(rank) <= after) {
+                        first.insert(rank, share);
                     }
-                    let rank = Rank { key, id };
-                    first.extend((Some(rank) > after).then_some((rank, share)));
                     // One more tells whether a further page follows.
                     if first.len() > limit + 1 {
                         first.pop_last();
@@ -145,13 +137,14 @@ impl Segments {
                 }
                 Ok(true)
             })?;
+            shown.verify()?;
+            let ranks = Vec::from_iter(first.keys().copied());
             if let Some(last) = population.fill(&mut page, first, limit)? {
-                let name = match name {
-                    None => segments.results.orders.keep(workspace, keys),
-                    Some(name) if kept.is_some() => name,
-                    Some(_) => KeptOrders::NONE,
-                };
-                page.next = Some(last.token(name));
+                let filled = ranks.into_iter().take_while(|rank| *rank <= last);
+                let ids = filled.map(|rank| short(rank.id)).collect();
+                let checksum = segments.results.pages.add(workspace, shown, ids);
+                // A page can consist of customers who have risen above the earlier ones.
+                page.next = Some(after.map_or(last, |after| after.max(last)).token(checksum));
             }
             Ok(page)
         };

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use acquaint_api::KeptOrders;
+use acquaint_api::ShownPages;
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_identity::NameRules;
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
@@ -74,7 +74,7 @@ pub struct SearchIndex {
     building: Mutex<Option<Arc<IndexDirectory>>>,
     /// The number of the last directory. None is used twice, since a merge can outlive its index.
     last_number: AtomicU64,
-    orders: Arc<KeptOrders>,
+    pages: Arc<ShownPages>,
 }
 
 impl SearchIndex {
@@ -112,7 +112,7 @@ impl SearchIndex {
             serving,
             building,
             last_number,
-            orders: Arc::default(),
+            pages: Arc::default(),
         })
     }
 
@@ -241,7 +241,7 @@ impl SearchIndex {
             workspace,
             visibility,
             names,
-            Arc::clone(&self.orders),
+            Arc::clone(&self.pages),
         );
         serving.guarded(|| searcher.search(request, now))
     }
@@ -278,13 +278,7 @@ impl SearchIndex {
         names: &'n NameRules,
     ) -> Result<Searcher<'n>, Error> {
         let serving = self.serving.load_full().ok_or(Error::Building)?;
-        Ok(Searcher::new(
-            serving.snapshot(),
-            workspace,
-            visibility,
-            names,
-            Arc::clone(&self.orders),
-        ))
+        Ok(Searcher::new(serving.snapshot(), workspace, visibility, names, Arc::clone(&self.pages)))
     }
 }
 

@@ -31,7 +31,7 @@ use acquaint_api::search::{
     CustomerMatch, FacetValue, Matching, ScoreExplanation, SearchBody, SearchPage, SearchRequest,
     WordMatch,
 };
-use acquaint_api::{KeptOrder, KeptOrders, PageToken};
+use acquaint_api::{PageToken, Shown, ShownPages};
 use acquaint_identity::NameRules;
 use acquaint_profile::{Money, Timestamp, WorkspaceId};
 use tantivy::DocAddress;
@@ -62,7 +62,7 @@ pub struct Searcher<'n> {
     terms: Terms,
     visibility: Visibility,
     names: &'n NameRules,
-    orders: Arc<KeptOrders>,
+    pages: Arc<ShownPages>,
 }
 
 /// A request after validation.
@@ -75,8 +75,7 @@ struct Search<'r> {
     limit: usize,
     digest: u32,
     after: Option<SearchPage>,
-    /// The order of the first page, if this node has it.
-    kept: Option<Arc<KeptOrder>>,
+    shown: Shown,
     now: i64,
 }
 
@@ -86,9 +85,9 @@ impl<'n> Searcher<'n> {
         workspace: WorkspaceId,
         visibility: Visibility,
         names: &'n NameRules,
-        orders: Arc<KeptOrders>,
+        pages: Arc<ShownPages>,
     ) -> Self {
-        Self { index, terms: Terms(workspace), visibility, names, orders }
+        Self { index, terms: Terms(workspace), visibility, names, pages }
     }
 
     /// The cursor of the update that this search includes: see [`Update`](crate::Update).
@@ -100,6 +99,7 @@ impl<'n> Searcher<'n> {
     pub fn search(&self, request: &SearchRequest, now: Timestamp) -> Result<SearchBody, Error> {
         let search = self.read(request, now)?;
         let (matching, plan, mut page) = self.find(&search)?;
+        page.shown.verify()?;
         let mut facets = BTreeMap::new();
         for name in &request.facets {
             facets.insert(name.clone(), self.facet(name, &page)?);
@@ -134,14 +134,12 @@ impl<'n> Searcher<'n> {
         page: &mut Page,
     ) -> Option<SearchPage> {
         page.profiles.get(search.limit)?;
-        let ((key, tie), _) = page.profiles[search.limit - 1];
-        let order = match search.after {
-            None => self.orders.keep(self.terms.0.0, std::mem::take(&mut page.keys)),
-            Some(after) if search.kept.is_some() => after.order,
-            // All further pages go without it too, so that they agree on who comes last.
-            Some(_) => KeptOrders::NONE,
-        };
-        Some(SearchPage { query: search.digest, matching, time: search.now, key, tie, order })
+        let keys = || page.profiles[..search.limit].iter().map(|(key, _)| *key);
+        // A page can consist of customers who have risen above the earlier ones.
+        let (key, tie) = keys().chain(search.after.map(|after| (after.key, after.tie))).min()?;
+        let ids = keys().map(|(_, tie)| tie).collect();
+        let shown = self.pages.add(self.terms.0.0, std::mem::take(&mut page.shown), ids);
+        Some(SearchPage { query: search.digest, matching, time: search.now, key, tie, shown })
     }
 
     /// Validates a request.
@@ -169,8 +167,8 @@ impl<'n> Searcher<'n> {
             return Err(Error::OtherPage);
         }
         let now = after.map_or(now.0, |after| after.time);
-        let kept = after.and_then(|after| self.orders.get(self.terms.0.0, after.order));
-        Ok(Search { request, query, note, order, limit, digest, after, kept, now })
+        let shown = self.pages.before(self.terms.0.0, after.map(|after| after.shown));
+        Ok(Search { request, query, note, order, limit, digest, after, shown, now })
     }
 
     fn order(&self, sort: &str, query: &Node) -> Result<Order, Error> {
@@ -266,9 +264,7 @@ impl<'n> Searcher<'n> {
             limit: search.limit,
             after: search.after.map(|after| (after.key, after.tie)),
             now: visibility.sees_measure(Measure::LastSeen).then_some(search.now),
-            kept: search.kept.clone(),
-            // Nobody pages through the completions of a word.
-            keeps_keys: search.after.is_none() && !search.request.complete,
+            shown: search.shown.clone(),
             keeps_all: !search.request.facets.is_empty(),
         };
         Ok(index.searcher.search(&self.visible(plan.query(index, *terms)?), &collector)?)

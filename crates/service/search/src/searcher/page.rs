@@ -1,14 +1,13 @@
 //! Collects one page of the profiles that match, and counts all of them.
 //!
-//! Later pages sort by the [kept keys](acquaint_api::KeptOrders) of the first. A node without
-//! these sorts anew, and puts last whoever was seen since, so that a visit leaves nobody out.
+//! A later page leaves out the [shown profiles](acquaint_api::ShownPages). A node that lacks these
+//! puts last whoever was seen since the first page, so that their visit does not end the list.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::Arc;
 
-use acquaint_api::limits::KEPT_ORDER_CUSTOMERS_MAX;
-use acquaint_api::{KeptKey, KeptOrder};
+use acquaint_api::Shown;
 use tantivy::collector::{Collector, SegmentCollector};
 use tantivy::columnar::ColumnValues;
 use tantivy::index::SegmentReader;
@@ -43,14 +42,11 @@ pub(super) struct PageCollector {
     pub(super) tie: &'static str,
     pub(super) amendments: Amendments,
     pub(super) limit: usize,
-    /// The last profile of the previous page.
+    /// The lowest key of the earlier pages.
     pub(super) after: Option<SortKey>,
     /// The time to which recency refers. None if it does not count.
     pub(super) now: Option<i64>,
-    /// The order of the first page.
-    pub(super) kept: Option<Arc<KeptOrder>>,
-    /// Whether to return the keys of all profiles that match.
-    pub(super) keeps_keys: bool,
+    pub(super) shown: Shown,
     /// Whether to keep the set of all profiles that match, for facets.
     pub(super) keeps_all: bool,
 }
@@ -64,8 +60,8 @@ pub(super) struct Page {
     pub(super) total: u64,
     /// The profiles that match, for each segment.
     pub(super) all: Vec<(SegmentOrdinal, BitSet)>,
-    /// Their keys, if these were requested and are not too many.
-    pub(super) keys: Vec<KeptKey>,
+    /// The profiles of the earlier pages, which are still to be verified.
+    pub(super) shown: Shown,
 }
 
 impl Collector for PageCollector {
@@ -83,12 +79,11 @@ impl Collector for PageCollector {
             Order::Descending(measure) | Order::Ascending(measure) => Some(measure),
         };
         let measure = measure.map(|measure| MeasureColumn::open(measure, reader, &self.amendments));
-        let is_sorted_anew = self.after.is_some() && self.kept.is_none() && self.now.is_some();
+        let defers_visitors = !self.shown.is_known() && self.now.is_some();
         let seen = || MeasureColumn::open(Measure::LastSeen, reader, &self.amendments);
         Ok(SegmentPage {
-            first_order: self.kept.clone(),
-            seen: is_sorted_anew.then(seen).transpose()?,
-            keys: self.keeps_keys.then(Vec::new),
+            shown: self.shown.clone(),
+            seen: defers_visitors.then(seen).transpose()?,
             segment,
             order: self.order,
             kept: self.limit + 1,
@@ -108,11 +103,9 @@ impl Collector for PageCollector {
 
     fn merge_fruits(&self, segments: Vec<Page>) -> tantivy::Result<Page> {
         let total = segments.iter().map(|segment| segment.total).sum();
-        let mut page = Page { total, ..Page::default() };
+        let mut page = Page { total, shown: self.shown.clone(), ..Page::default() };
         for segment in segments {
-            if page.total <= KEPT_ORDER_CUSTOMERS_MAX as u64 {
-                page.keys.extend(segment.keys);
-            }
+            page.shown.join(segment.shown);
             page.profiles.extend(segment.profiles);
             page.all.extend(segment.all);
         }
@@ -136,17 +129,13 @@ pub(super) struct SegmentPage {
     best: BinaryHeap<Reverse<(SortKey, DocId)>>,
     total: u64,
     all: Option<BitSet>,
-    first_order: Option<Arc<KeptOrder>>,
-    /// The column of the last interaction, on a later page without that order.
+    shown: Shown,
+    /// The column of the last interaction, if the shown profiles are unknown.
     seen: Option<MeasureColumn>,
-    keys: Option<Vec<KeptKey>>,
 }
 
 impl SegmentPage {
     fn key(&mut self, doc: DocId, score: Score) -> u64 {
-        if let Some(order) = &self.first_order {
-            return order.key(self.tie.get_val(doc)).unwrap_or(LAST);
-        }
         if self.seen.as_mut().is_some_and(|seen| seen.value(doc) > self.now) {
             return LAST;
         }
@@ -178,16 +167,13 @@ impl SegmentCollector for SegmentPage {
             all.insert(doc);
         }
         let key = self.key(doc, score);
-        self.keys.take_if(|keys| keys.len() >= KEPT_ORDER_CUSTOMERS_MAX);
-        if let Some(keys) = &mut self.keys {
-            keys.push((self.tie.get_val(doc), key));
-        }
         let worst = self.best.peek().filter(|_| self.best.len() >= self.kept);
         if worst.is_some_and(|Reverse(((worst, _), _))| *worst > key) {
             return;
         }
         let key = (key, self.tie.get_val(doc));
-        if self.after.is_some_and(|after| key >= after) {
+        // If the shown profiles are unknown, all of `best` come after them, and so none is missed.
+        if self.shown.has(key.1, self.after.is_some_and(|after| key >= after)) {
             return;
         }
         self.best.push(Reverse((key, doc)));
@@ -202,7 +188,7 @@ impl SegmentCollector for SegmentPage {
         Page {
             profiles: profiles.collect(),
             total: self.total,
-            keys: self.keys.unwrap_or_default(),
+            shown: self.shown,
             all: self.all.into_iter().map(|all| (self.segment, all)).collect(),
         }
     }

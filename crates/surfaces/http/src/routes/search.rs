@@ -48,6 +48,7 @@ pub(crate) struct SearchParameters {
     responses(
         (status = 200, description = "A page of customers.", body = SearchBody),
         (status = 400, description = "The query or a parameter is invalid.", body = ErrorBody),
+        (status = 410, description = "The list has changed, and must be read from its first page.", body = ErrorBody),
         (status = 503, description = "The index is being built, or does not include the position in `after` yet.", body = ErrorBody),
     ),
 )]
@@ -74,6 +75,7 @@ pub(crate) async fn find(
     responses(
         (status = 200, description = "A page of customers.", body = SearchBody),
         (status = 400, description = "The query or a member is invalid.", body = ErrorBody),
+        (status = 410, description = "The list has changed, and must be read from its first page.", body = ErrorBody),
         (status = 503, description = "The index is being built, or does not include the position in `after` yet.", body = ErrorBody),
     ),
 )]

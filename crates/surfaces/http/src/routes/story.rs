@@ -52,6 +52,7 @@ pub(crate) struct StoryParameters {
         (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
         (status = 404, description = "No customer has this key.", body = ErrorBody),
         (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+        (status = 410, description = "The list has changed, and must be read from its first page.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn orders(
@@ -79,6 +80,7 @@ pub(crate) async fn orders(
         (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
         (status = 404, description = "No customer has this key.", body = ErrorBody),
         (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+        (status = 410, description = "The list has changed, and must be read from its first page.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn matters(
@@ -106,6 +108,7 @@ pub(crate) async fn matters(
         (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
         (status = 404, description = "No customer has this key.", body = ErrorBody),
         (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+        (status = 410, description = "The list has changed, and must be read from its first page.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn conversations(

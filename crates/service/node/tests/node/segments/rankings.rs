@@ -90,6 +90,32 @@ async fn a_ranking_is_sorted_over_its_pages_and_follows_identity_and_erasure() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_customer_who_rises_between_two_pages_is_not_left_out() {
+    let shop = shop().await;
+    let page = async |page: Option<String>| {
+        let query = typed(json!({"limit": 1, "page": page}));
+        shop.service.measure_ranking("nps", "highest", &query, AT).await
+    };
+    let next = page(None).await.unwrap().next.unwrap();
+    let answers =
+        [("cordelia", 10, "Repaired"), ("adalbert", 1, "Again")].map(|(user, score, text)| {
+            let fields = json!({"survey": "NPS", "rating": score, "comment": text});
+            event(user, "Survey Answered", now() - HOUR, fields)
+        });
+    shop.send(&answers).await;
+    shop.settle().await;
+    let second = page(Some(next.clone())).await.unwrap();
+    assert_eq!(second.customers[0].comment.as_deref(), Some("Repaired"));
+    let third = page(second.next).await.unwrap();
+    assert_eq!((third.customers[0].comment.as_deref(), third.next), (Some("Slow"), None));
+
+    // This node has not served the page that such a token follows.
+    let foreign = format!("{}.1", next.rsplit_once('.').unwrap().0);
+    assert_eq!(page(Some(foreign)).await.unwrap_err().code(), ErrorCode::CursorExpired);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_ranking_keeps_to_purposes_masks_and_limits() {
     let shop = shop().await;
     let policy = "[purpose.sums]\nfields = [\"orders\"]\n\
