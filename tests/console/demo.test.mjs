@@ -130,7 +130,7 @@ test("a timeline scrolls to its end, and keeps its filters", async () => {
 
 test("a decided case leaves its queue, and returns with the undo", async () => {
   const first = () => page.locator("#items > li").first().innerText();
-  for (const [path, decision] of [["/review/hubs", "Block…"], ["/review", "Keep apart…"], ["/review", "Merge…"]]) {
+  for (const [path, decision] of [["/review/hubs", "Block…"], ["/review", "Keep apart…"], ["/review", "Merge…"], ["/review/merges", "Separate…"]]) {
     await open(page, path, decision);
     const before = await first();
     await follow(page, decision);
@@ -145,9 +145,19 @@ test("a decided case leaves its queue, and returns with the undo", async () => {
     await open(page, path, decision);
     assert.equal(await first(), before);
   }
-  await open(page, "/review/merges", "by a decision");
+  await open(page, "/review/merges?recent=true", "by a decision");
   // A shared phone that returns to its owner can keep the number of profiles.
   assert.match(await first(), /(split|regrouped) by an undo/);
+});
+
+test("the merges begin with the doubtful ones, each with its time and its message", async () => {
+  await open(page, "/review/merges", "Separate…");
+  const first = await page.locator("#items > li").first().innerText();
+  assert.match(first, /with a different name|with a guest|through a shared thing/);
+  assert.match(first, /Since .*, by the message /);
+  await open(page, "/sources/doctor", "doubtful merge");
+  await follow(page, "Separate…");
+  await see(page, "are different people");
 });
 
 test("a message gets its verdict, and the profile follows the feed", async () => {

@@ -87,12 +87,12 @@ macro_rules! identity_operations {
                 error: 429 = "The workspace exceeds its quota of lookups.",
             }
 
-            /// List the recent merges and splits, latest first.
+            /// List the merges with their times, rules and messages, the doubtful ones first.
             merges {
                 route: GET "/v1/identity/merges",
                 id: "list_merges",
                 scope: FactsRead,
-                query: ReviewQuery,
+                query: MergesQuery,
                 read: Untagged,
                 response: 200 MergesBody = "A page. Only the last one has no `next`.",
                 error: 429 = "The workspace exceeds its quota of lookups.",

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::WarningBody;
+use crate::review::MergeBody;
 
 /// The kind of a finding. `docs/guides/send.md` explains each of them.
 #[derive(
@@ -11,6 +12,10 @@ use crate::WarningBody;
 )]
 #[serde(rename_all = "snake_case")]
 pub enum FindingCode {
+    /// Merges with a different name, with a guest or through a shared thing may join two people.
+    DoubtfulMerge,
+    /// Customers whom evidence links are kept apart in doubt.
+    KeptApart,
     /// Messages were rejected, because they identify no customer.
     MissingIdentifier,
     /// A source sends browsers or devices that never belong to a person.
@@ -33,7 +38,7 @@ pub enum FindingCode {
     ClaimedFact,
     /// Identifiers are shared by too many customers.
     SharedIdentifier,
-    /// Several logins use the same address.
+    /// Several logins or people use the same address.
     SharedAddress,
     /// Identifiers are blocked.
     BlockedIdentifier,
@@ -41,7 +46,9 @@ pub enum FindingCode {
 
 impl FindingCode {
     /// All codes, in the order of a report.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 15] = [
+        Self::DoubtfulMerge,
+        Self::KeptApart,
         Self::MissingIdentifier,
         Self::AnonymousOnly,
         Self::LoginAlone,
@@ -60,6 +67,8 @@ impl FindingCode {
     /// The text of the code.
     pub fn as_str(self) -> &'static str {
         match self {
+            Self::DoubtfulMerge => "doubtful_merge",
+            Self::KeptApart => "kept_apart",
             Self::MissingIdentifier => "missing_identifier",
             Self::AnonymousOnly => "anonymous_only",
             Self::LoginAlone => "login_alone",
@@ -81,7 +90,8 @@ impl FindingCode {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct DoctorBody {
-    /// The findings: first those about a source, then those about identifiers of any source.
+    /// The findings: first the doubts about customers, then those about a source, and then those
+    /// about identifiers of any source.
     pub findings: Vec<FindingBody>,
     /// The number of identifiers that were examined.
     pub identifiers: u64,
@@ -105,7 +115,7 @@ pub struct FindingBody {
     /// The namespace of the identifiers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
-    /// The number of messages or identifiers.
+    /// The number of messages, identifiers, merges or pairs.
     pub count: u64,
     /// The finding in words.
     pub message: String,
@@ -117,4 +127,7 @@ pub struct FindingBody {
     /// The ids of some of the messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sample_message_ids: Vec<String>,
+    /// Some of the merges, each with its time, rule and message.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub merges: Vec<MergeBody>,
 }

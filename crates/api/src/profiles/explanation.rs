@@ -76,6 +76,62 @@ pub struct LinkBody {
     pub fact: Option<String>,
     /// Whether this is the weakest link of the path.
     pub weakest: bool,
+    /// The time from which on the link holds, and the message that made it.
+    #[serde(default)]
+    pub since: SinceBody,
+    /// Whether only messages of public keys, which anybody can send, make the link.
+    #[serde(default)]
+    pub claimed: bool,
+}
+
+/// The beginning of a link: its earliest stored message, or the fact that states it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SinceBody {
+    /// The time of the message or of the fact.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<String>,
+    /// The time at which the message was received.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub received: Option<String>,
+    /// The id of the message. Of a link over an asset, it is the one that brought the second end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message_id: Option<String>,
+    /// The write key or import that sent the message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
+    /// Whether the link can be older, because earlier messages may be gone or were not searched.
+    #[serde(default)]
+    pub or_earlier: bool,
+    /// The reason why the message is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unknown: Option<UnknownMessage>,
+}
+
+/// The reason why the message of a link is unknown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum UnknownMessage {
+    /// Retention has left only the statements and identifiers of a message.
+    Expired,
+    /// An erasure or retention has removed it, and a safeguard keeps the link.
+    Erased,
+    /// The purpose of the read does not include it.
+    Withheld,
+    /// The search for it has reached a limit.
+    Limit,
+}
+
+impl UnknownMessage {
+    /// The reason in words.
+    pub fn says(self) -> &'static str {
+        match self {
+            Self::Expired => "it has expired",
+            Self::Erased => "it was erased or has expired",
+            Self::Withheld => "the purpose does not include it",
+            Self::Limit => "the search for it has reached its limit",
+        }
+    }
 }
 
 /// A refused link.

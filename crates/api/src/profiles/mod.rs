@@ -25,7 +25,9 @@ mod withheld;
 
 pub use doctor::{DoctorBody, FindingBody, FindingCode};
 pub use evidence::{EvidenceLine, PartitionBody};
-pub use explanation::{ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody};
+pub use explanation::{
+    ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody, SinceBody, UnknownMessage,
+};
 pub use export::{ExportLine, ExportedLine};
 pub use fact::{FactBody, FactRequest, FactStatement, FactsBody, RevocationBody};
 pub use graph::{GraphBody, GraphNodeBody, OmittedBody, Share};

@@ -1,14 +1,16 @@
-//! The review of identity decisions: open cases, the effect of a fact, and recent merges.
+//! The review of identity decisions: open cases, the effect of a fact, and merges.
 
 pub mod duplicates;
+mod merges;
 
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::changes::{ChangeCause, ChangeKind};
 use crate::profiles::RefusalBody;
 
-/// The page of candidates, hubs or merges to return.
+pub use merges::{MergeBody, MergeDoubt, MergedProfileBody, MergesBody, MergesQuery};
+
+/// The page of candidates or hubs to return.
 ///
 /// The work for a page is bounded. A page can therefore be short or empty, and have a next one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
@@ -63,44 +65,6 @@ pub struct HubBody {
     pub neighbours: u32,
     /// The number of neighbours that may link.
     pub limit: u32,
-}
-
-/// A page of the merges and splits that the feed of a node still holds, latest first.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct MergesBody {
-    /// The merges and splits.
-    pub merges: Vec<MergeBody>,
-    /// The token of the next page. Absent on the last page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// A change in which profiles exchanged identifiers.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct MergeBody {
-    /// The kind: `merged`, `split` or `regrouped`.
-    pub kind: ChangeKind,
-    /// The cause.
-    pub cause: ChangeCause,
-    /// The id of the fact that an operator stated or undid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub fact: Option<String>,
-    /// The previous profiles, at most 20.
-    pub old: Vec<MergedProfileBody>,
-    /// The new profiles, at most 20.
-    pub new: Vec<MergedProfileBody>,
-    /// Whether profiles are left out.
-    pub truncated: bool,
-}
-
-/// A profile before or after a merge.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct MergedProfileBody {
-    /// The profile id.
-    pub id: String,
-    /// Its strongest identifier, `namespace:value`. Absent if no evidence has it any more.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub key: Option<String>,
 }
 
 /// The effect that a fact would have. `before` and `after` are empty if it would change no profile.

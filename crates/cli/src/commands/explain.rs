@@ -5,14 +5,14 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use acquaint_api::profiles::{
-    ExplanationBody, ExplanationVerdict, GraphBody, LinkBody, RefusalBody, Share,
+    ExplanationBody, ExplanationVerdict, GraphBody, LinkBody, RefusalBody, Share, SinceBody,
 };
 use anyhow::Context;
 use clap::Args;
 
 use crate::connect::{self, Connection, ReadArguments};
 use crate::exit::Exit;
-use crate::terminal::{self, counted, fitted, printable, withheld_text};
+use crate::terminal::{self, counted, fitted, minute, printable, withheld_text};
 
 const PENDING: &str = "identity resolution is pending: the result may change shortly";
 
@@ -122,7 +122,8 @@ fn explanation_text(explanation: &ExplanationBody) -> String {
     lines.join("\n")
 }
 
-fn link(link: &LinkBody) -> String {
+/// An accepted link: its ends, its evidence and its beginning.
+pub(super) fn link(link: &LinkBody) -> String {
     let mut text =
         format!("  {} = {}\n    rule {}", printable(&link.a), printable(&link.b), link.rule);
     if let Some(through) = &link.through {
@@ -136,10 +137,28 @@ fn link(link: &LinkBody) -> String {
     if link.weakest {
         text.push_str(" (weakest link)");
     }
+    text.push_str(&format!("\n    {}", since(&link.since)));
+    if link.claimed {
+        text.push_str("; only a page claims it");
+    }
     text
 }
 
-fn refusal(refusal: &RefusalBody) -> String {
+fn since(since: &SinceBody) -> String {
+    let mut parts = Vec::new();
+    if let Some(time) = &since.time {
+        let bound = if since.or_earlier { " or earlier" } else { "" };
+        parts.push(format!("since {}{bound}", minute(time)));
+    }
+    if let (Some(id), Some(source)) = (&since.message_id, &since.source) {
+        parts.push(format!("by message {} from {}", printable(id), printable(source)));
+    }
+    parts.extend(since.unknown.map(|reason| format!("its message is unknown: {}", reason.says())));
+    parts.join(", ")
+}
+
+/// A refused link: its ends, the reason and its evidence.
+pub(super) fn refusal(refusal: &RefusalBody) -> String {
     let mut text = format!(
         "  {} ≠ {}\n    refused by {}: {}",
         printable(&refusal.a),
@@ -195,13 +214,15 @@ mod tests {
             "a": "email:a@example.com", "b": "user_id:u1", "verdict": "same_profile", "summary": "one customer",
             "path": [{ "a": "email:a@example.com", "b": "user_id:u1", "rule": "same_asset_layer_2", "days": 2,
                        "firstDay": "2025-01-01", "lastDay": "2025-02-01", "sources": ["web"], "sampleMessageIds": ["m1"],
-                       "through": "device_id:d1", "weakest": true }],
+                       "through": "device_id:d1", "weakest": true,
+                       "since": { "time": "2025-01-01T08:00:00.000Z", "orEarlier": true, "unknown": "expired" } }],
             "refusals": [], "pending": false
         }));
         expect![[r#"
             one customer
               email:a@example.com = user_id:u1
                 rule same_asset_layer_2, through device_id:d1: 2 days from 2025-01-01 to 2025-02-01, from web, for example in m1 (weakest link)
+                since 2025-01-01 08:00 UTC or earlier, its message is unknown: it has expired
         "#]].assert_eq(&explanation_text(&explanation.unwrap()));
     }
 

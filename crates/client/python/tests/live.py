@@ -104,6 +104,8 @@ expect([name in one["profile"]["key"] for one in matches] == [True, True], "matc
 pairs = client.duplicates(above=0.9, limit=1000)["pairs"]
 expect(name in str(pairs) and name in str(client.preview_duplicates()), "duplicates", pairs)
 run = client.merge_duplicates(accept=["suffixes"])
+merges = client.merges(limit=1)["merges"]
+expect(len(merges) == 1, "merges", merges)
 expect(client.undo_merge_run(run["run"])["undone"] == len(run["merged"]), "bulk merge", run)
 
 client.track(f"ada-{name}", "Order Completed", {"order_id": "A/1", "total": 20, "currency": "EUR"})

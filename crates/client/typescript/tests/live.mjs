@@ -109,6 +109,7 @@ await step("duplicates", async () => {
   }
   await assert.rejects(client.previewDuplicates(0.99, ["chain"]), /cannot accept/);
   const { run, merged } = await client.mergeDuplicates();
+  assert.equal((await client.merges({ limit: 1 })).merges.length, 1);
   assert.equal((await client.undoMergeRun(run)).undone, merged.length);
 });
 

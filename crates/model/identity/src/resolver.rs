@@ -7,10 +7,10 @@ use crate::drain::{self, finish};
 use crate::intake::{facts, sources};
 use crate::model::{
     Candidate, Cause, Effects, Evidence, Explanation, Fact, FactId, FactRow, HubSide, IdentifierId,
-    KeyId, Lookup, ProfileView, Reader, Refusal, RowKey, RowPrefix, RowValue, Rules, Source,
-    StrandId, Subgraph, Undo, VertexRow,
+    KeyId, Lookup, Merge, Origin, ProfileView, Reader, Refusal, Refused, RowKey, RowPrefix,
+    RowValue, Rules, Source, Step, StrandId, Subgraph, Undo, VertexRow,
 };
-use crate::query::{claims, explain, lookup, profile_changes, subgraph};
+use crate::query::{claims, explain, lookup, merges, origin, profile_changes, subgraph};
 use crate::store::decoded::Decoded;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
@@ -207,6 +207,38 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// If the rows cannot be read.
     pub fn subgraph(&self, view: &ProfileView) -> Result<Subgraph, R::Error> {
         subgraph::subgraph(&mut self.graph(), view)
+    }
+
+    /// The merges of a profile: one for each vertex but the strongest, with the doubts about it.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    pub fn merges(&self, view: &ProfileView) -> Result<Vec<Merge>, R::Error> {
+        merges::merges(&mut self.graph(), view)
+    }
+
+    /// The link of a merge, with its evidence.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    pub fn link_of(&self, merge: &Merge) -> Result<Step, R::Error> {
+        merges::link(&mut self.graph(), merge)
+    }
+
+    /// A refused link as it would be accepted. There is none without evidence.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    pub fn if_accepted(&self, refused: &Refused) -> Result<Option<Step>, R::Error> {
+        merges::if_accepted(&mut self.graph(), refused)
+    }
+
+    /// The earliest evidence that connects two vertices, directly or over an asset.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    pub fn origin(&self, a: KeyId, b: KeyId) -> Result<Origin, R::Error> {
+        origin::origin(&mut self.graph(), a, b)
     }
 
     /// The refused links of a vertex, at most `limit`. Claims of public keys come last.

@@ -50,7 +50,7 @@ pub use notes::notes;
 pub use parameters::{check_page, page_size, parse_time, time};
 pub use reads::pool::ReadPool;
 pub use reads::{Reads, names_sharers};
-pub use samples::sample_message_ids;
+pub use samples::{first_message, sample_message_ids};
 pub use story::index::shelves;
 pub use story::{Told, WholeStory};
 pub use things::Held;

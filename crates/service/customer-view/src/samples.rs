@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use acquaint_error::Error;
 use acquaint_identity as identity;
-use acquaint_profile::{IdentifierId, StrandId};
+use acquaint_profile::{Day, IdentifierId, Interaction, StrandId};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{KeyRange, Order, Read};
 
@@ -20,6 +20,8 @@ use crate::fold::{interaction, lags};
 
 /// Interactions of one strand that are read.
 const ROWS_MAX: usize = 16;
+/// Interactions of one strand that are searched for the first message of a source.
+const SEARCHED_MAX: usize = 256;
 /// Samples of one strand.
 const PER_STRAND_MAX: usize = 3;
 
@@ -59,4 +61,37 @@ pub fn sample_message_ids(
     }
     let disclosed = context.disclosed_apart();
     Ok(ids.iter().take(limit).map(|id| disclosed.message_id(id).into_owned()).collect())
+}
+
+/// The earliest message of some evidence on its first day. `None` if a limit has ended the search.
+pub fn first_message(
+    context: &ReadContext<'_>,
+    evidence: &identity::Evidence,
+    day: identity::Day,
+) -> Result<Option<Interaction>, Error> {
+    let (anchor, strand) = (IdentifierId(evidence.anchor.0), StrandId(evidence.strand.0));
+    // The day of a public key's message is that of its receipt, whatever time it states.
+    let from = (evidence.trust == identity::Trust::Server).then(|| Day(day.0).start());
+    let workspace = context.workspace.id;
+    let range = KeyRange::strand_interactions_between(workspace, &anchor, &strand, from, None);
+    // The first row is nearly always the one, so the longer scan is rare.
+    for (skipped, rows_max) in [(0, 1), (1, SEARCHED_MAX)] {
+        for place in
+            context.view.scan_keys(&range, Order::Ascending, rows_max)?.iter().skip(skipped)
+        {
+            if context.is_half_spent() {
+                return Ok(None);
+            }
+            let rows = context.view.multi_get::<InteractionRow>(&[interaction(place)?])?;
+            let first = rows.into_iter().flatten().find(|row| {
+                row.revoked_by.is_empty()
+                    && row.contribution.day == day
+                    && row.interaction.source == evidence.source.0
+            });
+            if let Some(row) = first {
+                return Ok(Some(row.interaction));
+            }
+        }
+    }
+    Ok(None)
 }

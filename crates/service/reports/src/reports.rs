@@ -67,7 +67,7 @@ impl Reports {
             .await
     }
 
-    /// The problems of senders and identifiers that keep customers apart.
+    /// The doubtful merges, and the senders and identifiers that keep customers apart.
     pub async fn examine_identity(self: &Arc<Self>, caller: &Caller) -> Result<DoctorBody, Error> {
         let reports = Arc::clone(self);
         let examine = move |context: &ReadContext<'_>| doctor::examine(&reports, context, now());

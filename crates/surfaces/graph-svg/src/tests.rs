@@ -3,7 +3,9 @@
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_api::profiles::{GraphBody, GraphNodeBody, LinkBody, OmittedBody, RefusalBody, Share};
+use acquaint_api::profiles::{
+    GraphBody, GraphNodeBody, LinkBody, OmittedBody, RefusalBody, Share, SinceBody,
+};
 use quick_xml::Reader;
 use quick_xml::events::Event;
 
@@ -40,6 +42,8 @@ fn link(a: &GraphNodeBody, b: &GraphNodeBody, rule: &str, days: u64) -> LinkBody
         through: None,
         fact: None,
         weakest: false,
+        since: SinceBody::default(),
+        claimed: false,
     }
 }
 

@@ -1,9 +1,10 @@
-//! `acquaint identity doctor`: problems of senders and identifiers, each with its remedy.
+//! `acquaint identity doctor`: doubtful merges and problems of senders, each with its remedy.
 
 use acquaint_api::WarningBody;
 use acquaint_api::profiles::{DoctorBody, FindingBody};
 use clap::Args;
 
+use super::review;
 use crate::connect::Connection;
 use crate::exit::Exit;
 use crate::terminal::{self, counted, printable, wrapped};
@@ -59,9 +60,13 @@ fn finding(finding: &FindingBody) -> String {
     for (title, samples) in
         [("Examples", &finding.sample_identifiers), ("Message ids", &finding.sample_message_ids)]
     {
-        if !samples.is_empty() {
+        // The merges name their identifiers themselves.
+        if !samples.is_empty() && finding.merges.is_empty() {
             text.push_str(&format!("  {title}: {}\n", printable(&samples.join(", "))));
         }
+    }
+    for merge in &finding.merges {
+        text.extend(review::merge(merge).lines().flat_map(|line| ["  ", line, "\n"]));
     }
     text.push('\n');
     text
@@ -84,6 +89,7 @@ mod tests {
             advice: "Call `identify`.".to_owned(),
             sample_identifiers: vec!["anonymous_id:a".to_owned(), "anonymous_id:b".to_owned()],
             sample_message_ids: Vec::new(),
+            merges: Vec::new(),
         };
         let report =
             DoctorBody { findings: vec![finding], identifiers: 12, ..DoctorBody::default() };

@@ -5,6 +5,7 @@ mod doctor;
 mod hash;
 mod live_evidence;
 mod rebuild;
+mod review;
 mod rules;
 mod score;
 mod score_text;
@@ -24,8 +25,12 @@ pub(crate) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Find senders and identifiers that keep customers apart, and what to do about them
+    /// Find doubtful merges, and senders and identifiers that keep customers apart
     Doctor(doctor::Arguments),
+    /// List the merges with their times, rules and messages, the doubtful ones first
+    Merges(review::Merges),
+    /// List the pairs of customers that evidence links and a rule keeps apart
+    Candidates(review::Candidates),
     /// Compute the hash that proves a login in public messages, as your backend does
     Hash(hash::Arguments),
     /// Derive the identity evidence again from the stored interactions; safe at any time
@@ -49,6 +54,8 @@ enum Command {
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
         Command::Doctor(arguments) => doctor::run(arguments).await,
+        Command::Merges(arguments) => review::merges(arguments).await,
+        Command::Candidates(arguments) => review::candidates(arguments).await,
         Command::Hash(arguments) => hash::run(&arguments),
         Command::Rebuild(arguments) => rebuild::run(arguments).await,
         Command::Rules(arguments) => rules::show(arguments).await,

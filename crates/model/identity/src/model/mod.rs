@@ -11,6 +11,7 @@ mod fact;
 mod ids;
 mod key_pattern;
 mod matching;
+mod merge;
 mod placement;
 mod reader;
 mod row_key;
@@ -38,6 +39,7 @@ pub use key_pattern::KeyPattern;
 pub use matching::{
     ALGORITHM, Matching, MatchingFunction, MatchingKey, MatchingRow, MatchingTable,
 };
+pub use merge::{Beginning, Doubt, Merge, Origin};
 pub use placement::{Class, DayRange, OwnershipPeriod, Placement, Scope};
 pub use reader::Reader;
 pub use row_key::{RowKey, RowPrefix, TraitKind};

@@ -186,7 +186,7 @@ fn add_assets<E>(
 }
 
 /// The vertex of the profile that owns an asset, if only on some days.
-fn owner_within<E>(
+pub(super) fn owner_within<E>(
     graph: &mut Graph<'_, E>,
     root: KeyId,
     asset: KeyId,

@@ -7,7 +7,9 @@ use acquaint_api::profiles::{
 use acquaint_api::review::duplicates::{
     BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
 };
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use acquaint_api::review::{
+    HubsBody, MergeCandidatesBody, MergesBody, MergesQuery, PreviewBody, ReviewQuery,
+};
 use acquaint_api::tracking::SourcesBody;
 use acquaint_error::Error;
 use acquaint_replica::ReadGuarantee;
@@ -64,16 +66,13 @@ impl Authorized<FactsRead> {
         self.read(at, self.node.reports.list_hubs(&self.caller, query.page.as_deref(), query.limit))
     }
 
-    /// A page of the latest merges.
+    /// A page of the merges.
     pub fn merges<'a>(
         &'a self,
-        query: &'a ReviewQuery,
+        query: &'a MergesQuery,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MergesBody> {
-        self.read(
-            at,
-            self.node.reports.list_merges(&self.caller, query.page.as_deref(), query.limit),
-        )
+        self.read(at, self.node.reports.list_merges(&self.caller, query))
     }
 
     /// A page of the probable duplicates.

@@ -246,6 +246,34 @@ async fn shared_identifiers_are_found() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_mailbox_of_a_front_desk_is_named() {
+    const NAMES: [&str; 5] = ["Holt", "Berger", "Okafor", "Tanaka", "Silva"];
+    let guest = |number: usize| {
+        json!({"type": "identify", "userId": format!("guest-{number}"),
+            "traits": {"email": "front.desk@hotel.example", "lastName": NAMES[number % 5]}})
+    };
+    let (node, report, _directory) =
+        examine(vec![server("hotel", (0..200).map(guest).collect())]).await;
+    let mut named = report.findings.iter().flat_map(|finding| &finding.sample_identifiers);
+    assert!(named.any(|key| key == "email:front.desk@hotel.example"), "{report:#?}");
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn doubtful_merges_and_pairs_are_found() {
+    let with_phone_of_eva = |email: &str, name: Option<&str>| {
+        json!({"type": "identify", "anonymousId": email.replace('@', "-"),
+            "traits": {"email": email, "name": name, "phone": "+12055228041"}})
+    };
+    let eva = with_phone_of_eva("eva@example.com", Some("Eva Holt"));
+    let same_name = with_phone_of_eva("mail@example.org", Some("Eva Holt"));
+    let sent = vec![server("shop", vec![eva.clone(), same_name])];
+    check("a guest with her name and phone", sent, "doubtful_merge - - 1").await;
+    let sent = vec![server("shop", vec![eva, with_phone_of_eva("mail@example.org", None)])];
+    check("a guest with her phone alone", sent, "kept_apart - - 1").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn blocked_identifiers_are_found() {
     let (node, report, _directory) = examine(vec![server("shop", each(registered))]).await;
     assert_eq!(text(&report), "");

@@ -10,6 +10,7 @@ use acquaint_identity::{
 };
 use acquaint_profile::Timestamp;
 
+use super::since;
 use crate::render;
 
 /// Sample messages of one link.
@@ -29,11 +30,8 @@ pub(crate) fn refusals_withheld() -> WithheldBody {
 }
 
 /// An accepted link.
-pub(crate) fn accepted(
-    context: &ReadContext<'_>,
-    step: &Step,
-    weakest: bool,
-) -> Result<LinkBody, Error> {
+pub fn accepted(context: &ReadContext<'_>, step: &Step, weakest: bool) -> Result<LinkBody, Error> {
+    let (since, claimed) = since::of_link(context, step)?;
     let seen = Seen::of(context, &step.seen)?;
     let fact = match step.rule {
         LinkRule::MustLink(fact) => Some(fact.to_string()),
@@ -51,10 +49,13 @@ pub(crate) fn accepted(
         through: seen.through,
         fact,
         weakest,
+        since,
+        claimed,
     })
 }
 
-fn rule(rule: LinkRule) -> String {
+/// The name of a rule in the API.
+pub fn rule(rule: LinkRule) -> String {
     match rule {
         LinkRule::MustLink(_) => "must_link".into(),
         LinkRule::Alias => "alias".into(),

@@ -2,6 +2,7 @@
 
 pub(crate) mod graph;
 pub mod link_body;
+pub mod since;
 
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;

@@ -81,6 +81,7 @@ fn of_messages(
             advice: advice.to_owned(),
             sample_identifiers: Vec::new(),
             sample_message_ids: ids.take(SAMPLES_MAX).collect(),
+            merges: Vec::new(),
         });
     };
     add(
@@ -195,6 +196,7 @@ fn claimed_link(source: &str, claimed: &Affected) -> FindingBody {
             .to_owned(),
         sample_identifiers: claimed.samples.clone(),
         sample_message_ids: Vec::new(),
+        merges: Vec::new(),
     }
 }
 
@@ -247,11 +249,11 @@ fn shared(namespace: &Namespace, count: u64) -> Texts {
 
 fn shared_address(namespace: &Namespace, count: u64) -> Texts {
     let message = format!(
-        "{} used by several logins, which remain separate customers.",
+        "{} used by several logins or people, who remain separate customers.",
         are(namespace, count)
     );
-    let advice = "Families and offices need no change. If the logins are one person, join them with \
-                  `acquaint facts add must-link`, or send an `alias` from a server.";
+    let advice = "Families, offices and front desks need no change. If they are one person, join \
+                  them with `acquaint facts add must-link`, or send an `alias` from a server.";
     (FindingCode::SharedAddress, message, advice)
 }
 
@@ -280,6 +282,7 @@ fn of_identifiers(
         advice: advice.to_owned(),
         sample_identifiers: affected.samples.clone(),
         sample_message_ids: Vec::new(),
+        merges: Vec::new(),
     }
 }
 

@@ -1,4 +1,5 @@
-//! The identity doctor: finds senders and identifiers that keep customers apart.
+//! The identity doctor: finds doubtful merges, and senders and identifiers that keep customers
+//! apart.
 //!
 //! ```text
 //! counts of the sources ─┐
@@ -10,6 +11,7 @@
 //! - Evidence and vertices are in the order of their hashes. The part of a large workspace that is
 //!   read is therefore a random sample.
 
+mod doubts;
 mod findings;
 mod survey;
 mod things;
@@ -71,7 +73,7 @@ struct DataSurvey {
     left_out: BTreeMap<Namespace, Affected>,
     /// Identifiers with more customers than one household has.
     shared: BTreeMap<Namespace, Affected>,
-    /// Addresses with several logins that remain separate customers.
+    /// Addresses of several logins or people who remain separate customers.
     shared_addresses: BTreeMap<Namespace, Affected>,
     /// Identifiers that are blocked.
     blocked: BTreeMap<Namespace, Affected>,
@@ -90,10 +92,12 @@ pub(crate) fn examine(
     context.disclosure().require_links("the findings of the identity doctor")?;
     let (totals, _) = sources::totals(reports, context)?;
     let survey = survey::survey(context, totals)?;
+    let (mut findings, has_all_doubts) = doubts::findings(context)?;
+    findings.extend(findings::findings(&survey, now));
     Ok(DoctorBody {
-        findings: findings::findings(&survey, now),
+        findings,
         identifiers: survey.identifiers,
-        complete: survey.is_complete,
+        complete: survey.is_complete && has_all_doubts,
         warnings: things::warnings(context)?,
     })
 }

@@ -166,7 +166,7 @@ fn read_vertices(
             &mut survey.blocked
         } else if context.resolve(|resolver| Ok(resolver.is_hub(&row)))? {
             &mut survey.shared
-        } else if has_separate_logins(context, &row) {
+        } else if has_separate_customers(context, &row) {
             &mut survey.shared_addresses
         } else {
             if is_unproved(context, vertex, &row)? {
@@ -213,12 +213,16 @@ fn is_left_out(context: &ReadContext<'_>, vertex: KeyId, row: &VertexRow) -> Res
     Ok(context.claimed_members(&view)?.iter().any(|member| member.vertex == vertex))
 }
 
-/// Whether the vertex is an address with several logins that are different customers.
-fn has_separate_logins(context: &ReadContext<'_>, row: &VertexRow) -> bool {
+/// Whether the vertex is an address of several logins or people who are different customers.
+fn has_separate_customers(context: &ReadContext<'_>, row: &VertexRow) -> bool {
     let rules = &context.serving_rules().rules;
     let logins = row.neighbours.iter().filter(|(rank, _)| rules.namespace(**rank).exclusive);
-    matches!(row.class, Class::Shared | Class::Dominated { .. })
-        && logins.map(|(_, count)| count).sum::<u32>() > 1
+    match row.class {
+        // The guests who give the address of a front desk need not have logins.
+        Class::Shared => true,
+        Class::Dominated { .. } => logins.map(|(_, count)| count).sum::<u32>() > 1,
+        _ => false,
+    }
 }
 
 /// Adds the links of a vertex that only public keys claim. Returns the number of claims read.

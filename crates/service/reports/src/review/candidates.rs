@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use acquaint_api::review::{MergeCandidateBody, MergeCandidatesBody};
 use acquaint_customer_view::{ReadContext, profile_id};
 use acquaint_error::Error;
-use acquaint_identity::{Explanation, KeyId, Reader, Reason, RowKey, RowPrefix, RowValue};
+use acquaint_identity::{Explanation, KeyId, Reader, Reason, Refused, RowKey, RowPrefix, RowValue};
 use acquaint_query::explain::link_body;
 
 /// The rows that one page examines, at most.
@@ -37,12 +37,12 @@ pub(super) fn page(
     Ok(page)
 }
 
-/// The candidate of a refused link, if it is the strongest between its profiles and has no fact.
-fn candidate(
+/// The refused link of two vertices, if it is the strongest between their profiles and has no fact.
+pub(crate) fn undecided(
     context: &ReadContext<'_>,
     a: KeyId,
     b: KeyId,
-) -> Result<Option<MergeCandidateBody>, Error> {
+) -> Result<Option<Refused>, Error> {
     let row = |vertex| context.rows().get(&RowKey::Vertex { vertex });
     if let (Some(RowValue::Vertex(a)), Some(RowValue::Vertex(b))) = (row(a)?, row(b)?)
         && !a.facts.is_disjoint(&b.facts)
@@ -52,9 +52,15 @@ fn candidate(
     let Explanation::Refused(path) = context.resolve(|resolver| resolver.explain(a, b))? else {
         return Ok(None);
     };
-    let Some(refused) = path.iter().find(|refused| (refused.from, refused.to) == (a, b)) else {
-        return Ok(None);
-    };
+    Ok(path.into_iter().find(|refused| (refused.from, refused.to) == (a, b)))
+}
+
+fn candidate(
+    context: &ReadContext<'_>,
+    a: KeyId,
+    b: KeyId,
+) -> Result<Option<MergeCandidateBody>, Error> {
+    let Some(refused) = undecided(context, a, b)? else { return Ok(None) };
     let profile = |vertex| {
         context.resolve(|resolver| Ok(resolver.profiles_of(&BTreeSet::from([vertex]))?.pop_first()))
     };
@@ -63,6 +69,6 @@ fn candidate(
     };
     Ok(Some(MergeCandidateBody {
         profiles: [first, second].map(|id| profile_id(context.noted(id))),
-        refusal: link_body::refused(context, refused)?,
+        refusal: link_body::refused(context, &refused)?,
     }))
 }

@@ -1,13 +1,14 @@
-//! The review of identity decisions: candidates, hubs, recent merges, and the effect of a fact.
+//! The review of identity decisions: candidates, hubs, merges, and the effect of a fact.
 //!
 //! - These reads show identifiers of any customer. Beside `facts:read` they need a scope that reads
 //!   profiles, and a purpose that includes links.
 //! - Each page examines a bounded number of rows. Its token is the last of them, and is valid on
 //!   every node.
 
-mod candidates;
+pub(crate) mod candidates;
 mod consents;
 mod hubs;
+pub(crate) mod merge_body;
 mod merges;
 mod preview;
 
@@ -16,13 +17,16 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, MergesQuery, PreviewBody};
 use acquaint_customer_view::{ReadContext, page_size};
 use acquaint_error::Error;
 use acquaint_identity::Fact;
 use serde::Serialize;
 
+use self::merges::Place;
 use crate::Reports;
+
+pub(crate) use merges::for_each_profile;
 
 impl Reports {
     /// The effect that a fact would have.
@@ -58,15 +62,16 @@ impl Reports {
             .await
     }
 
-    /// A page of the merges and splits in the feed of this node, latest first.
+    /// A page of the merges, the doubtful ones first, or of the recent merges and splits.
     pub async fn list_merges(
         self: &Arc<Self>,
         caller: &Caller,
-        page: Option<&str>,
-        limit: Option<usize>,
+        query: &MergesQuery,
     ) -> Result<MergesBody, Error> {
-        let (before, limit) = (page.map(parse_pair).transpose()?, size(limit)?);
-        let read = move |context: &ReadContext<'_>| merges::page(context, before, limit);
+        let is_recent = query.recent == Some(true);
+        let from = query.page.as_deref().map_or(Ok(Place::first(is_recent)), str::parse)?;
+        let limit = size(query.limit)?;
+        let read = move |context: &ReadContext<'_>| merges::page(context, from, is_recent, limit);
         self.review(caller, Action::ListMerges, read).await
     }
 

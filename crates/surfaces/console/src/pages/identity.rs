@@ -12,7 +12,8 @@ use crate::Viewer;
 use crate::layout::Page;
 use crate::request::Fields;
 use crate::view::{
-    Url, card, cards, counted, empty, identifier, incomplete, number, options, table, terms,
+    Url, card, cards, counted, empty, identifier, incomplete, minute, number, options, table,
+    terms, text,
 };
 
 /// The identifiers that can be selected for an explanation, at most.
@@ -128,6 +129,7 @@ fn links(label: &str, links: &[LinkBody], graph: &GraphBody, decisions: &Decisio
                 td {
                     @let span = [&link.first_day, &link.last_day];
                     (decision::evidence(link.days, span, &link.sources))
+                    (since(link))
                 }
                 td {
                     @match &link.fact {
@@ -155,8 +157,24 @@ fn separation(link: &LinkBody, graph: &GraphBody, decisions: &Decisions<'_>) -> 
     }
 }
 
+/// The time from which on a link holds, and the message that made it.
+pub(super) fn since(link: &LinkBody) -> Markup {
+    let since = &link.since;
+    html! {
+        small {
+            @if let Some(time) = &since.time {
+                "Since " (minute(time)) @if since.or_earlier { " or earlier" }
+                @if let Some(id) = &since.message_id { ", by the message " code { (text(id)) } }
+                ". "
+            }
+            @if let Some(reason) = since.unknown { "The message is unknown: " (reason.says()) ". " }
+            @if link.claimed { "Only an unverified sender says so." }
+        }
+    }
+}
+
 /// The rule of a link in words.
-fn rule(rule: &str) -> &str {
+pub(super) fn rule(rule: &str) -> &str {
     match rule {
         "must_link" => "Merged by a decision",
         "alias" => "One of your systems linked them",

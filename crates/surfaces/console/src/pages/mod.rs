@@ -11,6 +11,7 @@ mod experience;
 mod failure;
 mod identity;
 pub(crate) mod import;
+mod merges;
 mod queue;
 mod review;
 mod segments;
@@ -71,10 +72,10 @@ pub(crate) async fn show(
         Screen::Duplicates => duplicates::page(service, viewer, fields).await,
         Screen::Hubs => review::hubs(service, viewer, fields).await,
         Screen::Decisions => review::decisions(service, viewer, fields).await,
-        Screen::Merges => review::merges(service, viewer, fields).await,
+        Screen::Merges => merges::page(service, viewer, fields).await,
         Screen::Preview => what_if::page(service, viewer, fields).await,
         Screen::Sources => sources::list(service).await,
-        Screen::Doctor => sources::doctor(service).await,
+        Screen::Doctor => sources::doctor(service, viewer).await,
         Screen::Cluster => cluster::page(service).await,
         Screen::Try => try_it::page(service, fields).await,
         Screen::Send => try_it::send(service, fields).await,

@@ -1,8 +1,7 @@
-//! The merge review: the queues of candidates and hubs, the decisions, and the history of merges.
+//! The merge review: its frame, the queues of candidates and hubs, and the decisions.
 
-use acquaint_api::changes::{ChangeCause, ChangeKind};
 use acquaint_api::profiles::{LookupBody, LookupRequest, ProfileBody};
-use acquaint_api::review::{MergeBody, MergeCandidateBody, MergedProfileBody, ReviewQuery};
+use acquaint_api::review::{MergeCandidateBody, ReviewQuery};
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
 
@@ -14,18 +13,17 @@ use crate::view::{
     Url, cards, counted, day, empty, heading, identifier, minute, more, number, tabs, terms, text,
 };
 
-const PAGES: [(&str, &str); 6] = [
-    ("Duplicates", "/review/duplicates"),
-    ("Kept apart", "/review"),
-    ("Shared identifiers", "/review/hubs"),
-    ("Decisions", "/review/decisions"),
-    ("History", "/review/merges"),
-    ("What if", "/review/what-if"),
-];
-
 /// A page of the review, below its heading and tabs.
 pub(super) fn framed(title: &'static str, about: &str, content: Markup) -> Page {
-    let pages = PAGES.map(|(label, path)| (label, Url::of(path)));
+    let pages = [
+        ("Duplicates", Url::of("/review/duplicates")),
+        ("Merges", Url::of("/review/merges")),
+        ("Kept apart", Url::of("/review")),
+        ("Shared identifiers", Url::of("/review/hubs")),
+        ("Decisions", Url::of("/review/decisions")),
+        ("History", Url::of("/review/merges").with("recent", "true")),
+        ("What if", Url::of("/review/what-if")),
+    ];
     Area::Review
         .page(title, html! { (heading("Merge review", about)) (tabs(title, &pages)) (content) })
 }
@@ -163,45 +161,4 @@ pub(super) async fn decisions(
     };
     let about = "The decisions in force, latest first. Undoing one removes all of its effect.";
     Ok(framed("Decisions", about, list(decisions, fields, items, None)))
-}
-
-pub(super) async fn merges(
-    service: &dyn Service,
-    viewer: &Viewer,
-    fields: &Fields,
-) -> Result<Page, ServiceError> {
-    let page = service.merges(&query(fields), &decision::read_options(fields)).await?;
-    let decisions = Decisions { viewer, back: Url::of("/review/merges") };
-    let items = html! { @for one in &page.merges { (merge(one)) } };
-    let about = "Recent merges and splits of profiles, latest first.";
-    Ok(framed("History", about, list(decisions, fields, items, page.next)))
-}
-
-fn merge(merge: &MergeBody) -> Markup {
-    let cause = match merge.cause {
-        ChangeCause::Message => "by a message",
-        ChangeCause::Fact => "by a decision",
-        ChangeCause::Undo => "by an undo",
-        ChangeCause::Retraction => "by messages that were taken back",
-        ChangeCause::Rules => "by other rules",
-        _ => "by an earlier change",
-    };
-    let side = |label: &str, profiles: &[MergedProfileBody]| {
-        html! {
-            .wide {
-                small { (label) @if merge.truncated { ", in part" } }
-                @for MergedProfileBody { id, key } in profiles {
-                    @let name = identifier(key.as_ref().unwrap_or(id));
-                    p { a href=(Url::customer(id, "/identity")) { (name) } }
-                }
-            }
-        }
-    };
-    let tone = if merge.kind == ChangeKind::Merged { "good" } else { "warn" };
-    html! {
-        li {
-            div { span.badge.(tone) { (merge.kind.as_str()) } " " (cause) }
-            (side("Before", &merge.old)) (side("After", &merge.new))
-        }
-    }
 }

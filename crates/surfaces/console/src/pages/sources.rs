@@ -5,6 +5,9 @@ use acquaint_api::tracking::{ConnectorBody, LeftOutBody, RemarkBody, SourceBody}
 use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
 
+use super::decision::Decisions;
+use super::merges;
+use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::view::{
     Url, card, counted, empty, heading, identifier, minute, number, sentence, spaced, table, tabs,
@@ -132,8 +135,9 @@ fn remark(badge: Markup, remark: &RemarkBody) -> Markup {
     }
 }
 
-pub(super) async fn doctor(service: &dyn Service) -> Result<Page, ServiceError> {
+pub(super) async fn doctor(service: &dyn Service, viewer: &Viewer) -> Result<Page, ServiceError> {
     let report = service.doctor().await?;
+    let decisions = Decisions { viewer, back: Url::of("/review/merges") };
     let content = html! {
         @for one in &report.warnings {
             p.notice { (sentence(&format!("{} {}", one.message, one.advice))) }
@@ -143,19 +147,33 @@ pub(super) async fn doctor(service: &dyn Service) -> Result<Page, ServiceError> 
             @if !report.complete { "a random sample of " }
             (counted(report.identifiers, "identifier")) "."
         }
-        @for one in &report.findings { (finding(one)) }
+        @for one in &report.findings { (finding(one, &decisions)) }
     };
-    let about = "Senders and identifiers that keep customers apart, with a remedy for each.";
+    let about = "Doubtful merges, and what keeps customers apart, with a remedy for each.";
     Ok(framed("Data check", about, content))
 }
 
-fn finding(finding: &FindingBody) -> Markup {
+fn finding(finding: &FindingBody, decisions: &Decisions<'_>) -> Markup {
     let (label, advice) = advice(finding.code);
     let content = html! {
         p { (advice) }
         p {
             span.badge.warn { (label) }
-            @for key in &finding.sample_identifiers { " " (identifier(key)) }
+            @if finding.merges.is_empty() {
+                @for key in &finding.sample_identifiers { " " (identifier(key)) }
+            }
+        }
+        @if !finding.merges.is_empty() {
+            ul.rows { @for one in &finding.merges { (merges::merge(one, decisions)) } }
+        }
+        @match finding.code {
+            FindingCode::DoubtfulMerge => {
+                p { a href=(Url::of("/review/merges")) { "Review all merges" } }
+            }
+            FindingCode::KeptApart => {
+                p { a href=(Url::of("/review")) { "Review the pairs" } }
+            }
+            _ => {}
         }
         details {
             summary { "For engineers" }
@@ -174,6 +192,14 @@ fn finding(finding: &FindingBody) -> Markup {
 /// The label of a finding, and what someone who writes no code can do about it.
 fn advice(code: FindingCode) -> (&'static str, &'static str) {
     match code {
+        FindingCode::DoubtfulMerge => (
+            "doubtful merge",
+            "Most of them are right. If one joins two people, separate them. A report then says \
+             who saw their data.",
+        ),
+        FindingCode::KeptApart => {
+            ("kept apart", "Relatives need no change. If a pair is one person, merge the two.")
+        }
         FindingCode::MissingIdentifier => (
             "no customer named",
             "Ask an engineer to name the customer in each message, and to send these again.",
@@ -217,7 +243,7 @@ fn advice(code: FindingCode) -> (&'static str, &'static str) {
         ),
         FindingCode::SharedAddress => (
             "shared address",
-            "Families and offices need no change. If the logins are one person, merge them under \
+            "Families and offices need no change. If they are one person, merge them under \
              Merge review.",
         ),
         FindingCode::BlockedIdentifier => (

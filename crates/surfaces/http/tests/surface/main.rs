@@ -21,6 +21,7 @@ mod duplicates;
 mod examples;
 mod identity;
 mod limits;
+mod merges;
 mod openapi_scopes;
 mod openapi_tools;
 mod personalization;

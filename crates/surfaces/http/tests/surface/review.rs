@@ -21,7 +21,7 @@ async fn with_sample() -> Surface {
 }
 
 /// All items of a list, in pages of this size.
-async fn all(surface: &Surface, list: &str, limit: usize) -> Vec<Value> {
+pub(crate) async fn all(surface: &Surface, list: &str, limit: usize) -> Vec<Value> {
     let (mut items, mut page) = (Vec::new(), String::new());
     loop {
         let body = surface.get(&format!("/v1/identity/{list}?limit={limit}{page}")).await.json();
