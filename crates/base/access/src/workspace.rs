@@ -42,7 +42,7 @@ impl LoginSecret {
 pub struct StoredExperience {
     /// The row.
     pub row: ExperienceRow,
-    /// The time zone in its settings, which ingest needs without the rest.
+    /// The time zone in its settings, which [`Workspace::zone`] gives to every reader.
     pub zone: Zone,
     /// The parsed form, which also depends on the aliases of the workspace. `experience-rows`
     /// fills it.
@@ -130,6 +130,11 @@ impl Workspace {
             undo: None,
             has_things: false,
         }
+    }
+
+    /// The time zone of all its days.
+    pub fn zone(&self) -> &Zone {
+        &self.stored_experience.zone
     }
 
     /// Sets the rules for traits, which cached responses depend on.

@@ -43,7 +43,7 @@ fn each_subscription_follows_its_own_steps() {
     "#;
     check(table, |story| {
         let all = story.subscriptions.iter().map(|one| {
-            format!("{} {:?}", one.id.as_ref().or(one.plan.as_ref()).unwrap(), one.state)
+            format!("{} {:?}", one.id.as_ref().or(one.plan.as_ref()).unwrap(), one.state())
         });
         Vec::from_iter(all).join(", ")
     });
@@ -56,7 +56,7 @@ fn two_systems_can_have_a_subscription_with_one_id() {
         app: Subscription Started {"subscription_id": 7, "plan": "tea"}
         gym: Subscription Cancelled {"subscription_id": 7}"#;
     let all = story(&script(lines), DEFAULT).subscriptions;
-    let states = all.iter().map(|one| (one.plan.as_deref(), one.state.is_over()));
+    let states = all.iter().map(|one| (one.plan.as_deref(), one.state().is_over()));
     assert_eq!(Vec::from_iter(states), [(Some("tea"), false), (Some("gym"), true)]);
 }
 

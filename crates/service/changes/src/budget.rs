@@ -10,11 +10,11 @@ pub(crate) fn apart<T>(
     bytes: &mut u64,
     read: impl FnOnce() -> Result<T, Error>,
 ) -> Result<Option<T>, Error> {
-    let before = context.view.spent();
-    let result = read();
-    let spent = context.view.spent() - before;
-    context.view.refund(spent);
-    *bytes += spent;
+    let result = context.apart(|| {
+        let result = read();
+        *bytes += context.view.spent();
+        result
+    });
     match result {
         Err(Error::ReadTooLarge { .. } | Error::Unavailable { .. }) => Ok(None),
         result => result.map(Some),

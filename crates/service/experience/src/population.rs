@@ -102,7 +102,7 @@ impl<'a> Population<'a> {
 
     /// The time zone of the workspace.
     pub(crate) fn zone(&self) -> &Zone {
-        self.context.workspace.experience().definitions.settings().zone()
+        self.context.workspace.zone()
     }
 
     /// The progress in thousandths, while results for this revision are incomplete.

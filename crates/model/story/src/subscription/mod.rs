@@ -48,11 +48,7 @@ pub struct Subscription {
     pub id: Option<String>,
     /// The latest plan.
     pub plan: Option<String>,
-    /// The state.
-    pub state: SubscriptionState,
-    /// The time since which it has this state.
-    pub since: Timestamp,
-    /// Each state with its start, oldest first.
+    /// Each state with its start, oldest first. It is never empty.
     pub states: Vec<(Timestamp, SubscriptionState)>,
     /// The time of the latest step or payment.
     pub updated: Timestamp,
@@ -83,7 +79,7 @@ pub(crate) fn join<'a>(
         });
         places.into_iter().for_each(|place| all[place].add(&turn));
     }
-    all.sort_by_key(|one| (one.state.is_over(), Reverse(one.updated)));
+    all.sort_by_key(|one| (one.state().is_over(), Reverse(one.updated)));
     all
 }
 
@@ -93,7 +89,7 @@ fn meant(mention: &Mention, series: usize, all: &[Subscription]) -> Option<Vec<u
         Vec::from_iter((0..all.len()).filter(|place| fits(&all[*place])))
     };
     if mention.step == SubscriptionStep::AccountEnded {
-        return Some(places(&|one| !one.state.is_over()));
+        return Some(places(&|one| !one.state().is_over()));
     }
     let has_id = |one: &Subscription| one.key == mention.key && one.series == series;
     if let Some(place) = mention.key.as_ref().and_then(|_| all.iter().position(has_id)) {
@@ -105,9 +101,9 @@ fn meant(mention: &Mention, series: usize, all: &[Subscription]) -> Option<Vec<u
     let may_have_plan = |one: &Subscription| {
         one.plan.is_none() || mention.plan.is_none() || mention.step == SubscriptionStep::Changed
     };
-    let mut live = places(&|one| may_be(one) && !one.state.is_over() && has_plan(one));
+    let mut live = places(&|one| may_be(one) && !one.state().is_over() && has_plan(one));
     if live.is_empty() {
-        live = places(&|one| may_be(one) && !one.state.is_over() && may_have_plan(one));
+        live = places(&|one| may_be(one) && !one.state().is_over() && may_have_plan(one));
     }
     if live.is_empty() {
         let over = places(&|one| mention.key.is_none() && (has_plan(one) || may_have_plan(one)));
@@ -134,12 +130,20 @@ fn among_live(mention: &Mention, mut live: Vec<usize>, all: &[Subscription]) -> 
 }
 
 impl Subscription {
+    /// The state. A subscription runs unless a step says otherwise.
+    pub fn state(&self) -> SubscriptionState {
+        self.states.last().map_or(SubscriptionState::Running, |(_, state)| *state)
+    }
+
+    /// The time since which it has this state.
+    pub fn since(&self) -> Timestamp {
+        self.states.last().map_or(self.updated, |(since, _)| *since)
+    }
+
     fn new(turn: &Turn<'_>) -> Self {
         Self {
             id: None,
             plan: None,
-            state: SubscriptionState::Running,
-            since: turn.time,
             states: Vec::new(),
             updated: turn.time,
             last_step: None,
@@ -155,18 +159,16 @@ impl Subscription {
     fn add(&mut self, turn: &Turn<'_>) {
         let Turn { time, mention, cause, series } = *turn;
         let state = match mention.step {
-            SubscriptionStep::Paid | SubscriptionStep::Changed => self.state,
+            SubscriptionStep::Paid | SubscriptionStep::Changed => self.state(),
             SubscriptionStep::Renewed | SubscriptionStep::Started => SubscriptionState::Running,
             SubscriptionStep::Paused => SubscriptionState::Paused,
             SubscriptionStep::Cancelled => SubscriptionState::Cancelled,
             // A cancelled subscription also reports the end of its term.
-            _ if self.state.is_over() => self.state,
+            _ if self.state().is_over() => self.state(),
             SubscriptionStep::Ended | SubscriptionStep::AccountEnded => SubscriptionState::Ended,
         };
-        if self.states.is_empty() || state != self.state {
+        if self.states.is_empty() || state != self.state() {
             self.states.push((time, state));
-            self.state = state;
-            self.since = time;
             self.reason = None;
         }
         self.updated = time;
@@ -191,7 +193,7 @@ impl Subscription {
         self.sender = report.sender.clone();
         // The reason of a cancellation outlasts the end of the term, and that of a notice does not
         // outlast its withdrawal.
-        let earlier = self.reason.take().filter(|_| self.state.is_over());
+        let earlier = self.reason.take().filter(|_| self.state().is_over());
         self.reason = report.reason.clone().or(earlier);
         self.details.retain(|name, _| !PASSING.contains(&name.as_str()));
         let others = report.details.clone().into_iter().filter(|(name, _)| {

@@ -69,11 +69,15 @@ impl Named {
 impl ReadContext<'_> {
     /// The parts of a profile with those of its things, and whether a limit has left some out.
     pub(crate) fn parts(&self, profile: &ProfileView) -> Result<(Vec<Part>, bool), Error> {
-        let mut parts = extent(&self.workspace.namespaces, profile);
+        let parts = extent(&self.workspace.namespaces, profile);
         if !self.workspace.has_things() {
             return Ok((parts, false));
         }
-        let (spent, mut rows_left) = (self.view.spent(), self.part_bytes_max / ROW_BYTES);
+        self.apart(|| self.with_things(parts))
+    }
+
+    fn with_things(&self, mut parts: Vec<Part>) -> Result<(Vec<Part>, bool), Error> {
+        let mut rows_left = self.part_bytes_max / ROW_BYTES;
         let mut of_things = Vec::new();
         for held in self.held_in(&parts, &mut rows_left)? {
             let mut others = BTreeSet::new();
@@ -102,7 +106,6 @@ impl ReadContext<'_> {
                 });
             }
         }
-        self.view.refund(self.view.spent() - spent);
         parts.append(&mut of_things);
         Ok((parts, rows_left == 0))
     }
@@ -160,9 +163,7 @@ impl ReadContext<'_> {
         while *rows_left > 0
             && let Some((position, key)) = merge.take(1)?.pop()
         {
-            let spent = self.view.spent();
-            let row = self.view.get::<InteractionRow>(&key)?.ok_or_else(astray)?;
-            self.view.refund(self.view.spent() - spent);
+            let row = self.apart(|| self.view.get::<InteractionRow>(&key)?.ok_or_else(astray))?;
             let reading = Reading::of(&row.interaction, &self.workspace.story.aliases);
             // All messages of a strand have the same trust.
             if reading.is_public() {
@@ -210,7 +211,13 @@ impl ReadContext<'_> {
         if strand == AddedInteractions::OF_THING {
             return Ok(vec![anchor]);
         }
-        let (spent, mut named) = (self.view.spent(), Named::default());
+        let held = self.apart(|| self.with_steps(self.named_on(anchor, day)?))?;
+        Ok(held.into_iter().map(|held| held.thing).collect())
+    }
+
+    /// The things in the messages that servers have sent for an anchor and a day.
+    fn named_on(&self, anchor: IdentifierId, day: Day) -> Result<Named, Error> {
+        let mut named = Named::default();
         let (from, to) = (Some(day.start()), Some(after(day)));
         for shelf in Shelf::ALL {
             let range =
@@ -223,9 +230,7 @@ impl ReadContext<'_> {
                 named.add((time, row), notable.things);
             }
         }
-        let held = self.with_steps(named)?;
-        self.view.refund(self.view.spent() - spent);
-        Ok(held.into_iter().map(|held| held.thing).collect())
+        Ok(named)
     }
 
     /// The profile ids of the customers who have a message about a thing.
@@ -253,12 +258,13 @@ impl ReadContext<'_> {
 
     /// A thing, and the messages about it by the profile ids of their customers.
     fn with_holders(&self, thing: IdentifierId) -> Result<(Thing, Holders), Error> {
-        let (spent, mut rows_left) = (self.view.spent(), self.part_bytes_max / ROW_BYTES);
+        let mut rows_left = self.part_bytes_max / ROW_BYTES;
         let mut anchors = BTreeSet::new();
-        let thing = Thing::read(self, thing, &mut rows_left, |one| {
+        let is_enough = |one: &ThingMessage| {
             anchors.insert(one.anchor);
             anchors.len() >= REPORTED_ANCHORS_MAX
-        })?;
+        };
+        let thing = self.apart(|| Thing::read(self, thing, &mut rows_left, is_enough))?;
         let mut messages = Vec::from_iter(thing.holders.iter().chain(&thing.former).copied());
         messages.sort_unstable_by_key(|one| (one.anchor, one.position));
         let (mut attribution, mut holders) = (Attribution::default(), Holders::new());
@@ -266,12 +272,11 @@ impl ReadContext<'_> {
         let place = |one: &ThingMessage| (one.anchor, one.position.0.day());
         for of_day in messages.chunk_by(|a, b| place(a) == place(b)) {
             let (anchor, day) = place(&of_day[0]);
-            if let Some(id) = attribution.of(self, anchor, of_day[0].row(self)?.strand, day)? {
+            let owner = || attribution.of(self, anchor, of_day[0].row(self)?.strand, day);
+            if let Some(id) = self.apart(owner)? {
                 holders.entry(id).or_default().extend(of_day.iter().map(|one| one.position));
             }
-            self.view.refund(self.view.spent() - spent);
         }
-        self.view.refund(self.view.spent() - spent);
         Ok((thing, holders))
     }
 }

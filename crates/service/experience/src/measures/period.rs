@@ -6,7 +6,6 @@ use acquaint_access::Caller;
 use acquaint_api::experience::PopulationQuery;
 use acquaint_error::Error;
 use acquaint_experience_model::{By, Measure, Question, Zone};
-use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{Day, Timestamp};
 
 use crate::Segments;
@@ -32,7 +31,7 @@ impl Segments {
     /// The period of a query.
     pub(crate) fn period(&self, caller: &Caller, query: &PopulationQuery) -> Result<Period, Error> {
         let (workspace, now) = (self.local.workspace(caller.workspace)?, self.now());
-        let zone = workspace.experience().definitions.settings().zone();
+        let zone = workspace.zone();
         let today = zone.day(now);
         let to = query.to.as_deref().map(|to| last_day(to, zone)).transpose()?.unwrap_or(today);
         let from = match (day("from", query.from.as_deref(), zone)?, &query.within) {

@@ -36,7 +36,7 @@ impl Receipt {
         let aliases = &normalizer.workspace.story.aliases;
         time::check_form(message, aliases)
             .map_err(|detail| (RejectReason::InvalidTime, detail.to_owned()))?;
-        let zone = &normalizer.workspace.stored_experience.zone;
+        let zone = normalizer.workspace.zone();
         let retry_ms = normalizer.delivery.retry_ms;
         let resolved = time::resolve(message, normalizer.received, retry_ms, aliases, zone);
         let mut flags = resolved.flags;

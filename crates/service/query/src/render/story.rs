@@ -148,15 +148,15 @@ fn product(Product { id, name, variant, category, quantity, price }: Product) ->
 
 fn subscription(one: Subscription) -> SubscriptionBody {
     SubscriptionBody {
-        id: one.id,
-        plan: one.plan,
-        state: match one.state {
+        state: match one.state() {
             SubscriptionState::Running => api::SubscriptionState::Running,
             SubscriptionState::Paused => api::SubscriptionState::Paused,
             SubscriptionState::Cancelled => api::SubscriptionState::Cancelled,
             SubscriptionState::Ended => api::SubscriptionState::Ended,
         },
-        since: one.since.to_string(),
+        since: one.since().to_string(),
+        id: one.id,
+        plan: one.plan,
         updated_at: one.updated.to_string(),
         last_step: one.last_step,
         reason: one.reason,

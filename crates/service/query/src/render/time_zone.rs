@@ -1,12 +1,11 @@
 //! The time zone of the days in a response.
 
 use acquaint_customer_view::ReadContext;
-use acquaint_experience_rows::HasExperience;
 use acquaint_profile::Zone;
 
 /// The time zone of the workspace.
 pub fn zone<'a>(context: &ReadContext<'a>) -> &'a Zone {
-    context.workspace.experience().definitions.settings().zone()
+    context.workspace.zone()
 }
 
 /// Its name, unless it is UTC.

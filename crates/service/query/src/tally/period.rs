@@ -4,7 +4,6 @@ use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::story::Period;
 use acquaint_error::Error;
-use acquaint_experience_rows::HasExperience;
 use acquaint_profile::{Day, Timestamp, Zone};
 
 use crate::Query;
@@ -16,7 +15,7 @@ impl Query {
     /// The time zone of the caller's workspace.
     pub fn zone(&self, caller: &Caller) -> Result<Zone, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
-        Ok(workspace.experience().definitions.settings().zone().clone())
+        Ok(workspace.zone().clone())
     }
 
     /// A period with an instant in place of each day. The day in `to` belongs to the period.
