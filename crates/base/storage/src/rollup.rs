@@ -1,15 +1,16 @@
 //! The rows of a rollup. A large one has two, so that most messages write only the small one.
 //!
 //! ```text
-//! main row       counts, orders, scores, consents, days, the newest traits    every message
-//! overflow row   preferences, groups, the other traits, the ledger            only if it changes
+//! main row       counts, orders, sentiment, consents, days, the newest traits every message
+//! overflow row   preferences, groups, the other traits, the ledgers           only if it changes
 //! ```
 //!
 //! - Both rows are rollups, and the whole one is their sum.
 //! - A reader gets both or neither. The main row can hold the claim of a public key that a
 //!   statement in the overflow row overrules.
-//! - A ledger of more than a few orders moves to the overflow row, so a click writes no orders.
-//! - The division depends on the traits, preferences, groups and the ledger alone. Equal rollups
+//! - With more than a few orders or answers, both ledgers move to the overflow row, so a click
+//!   writes neither.
+//! - The division depends on the traits, preferences, groups and the ledgers alone. Equal rollups
 //!   therefore have equal rows, whatever the order of their interactions.
 //! - The main row is written whenever the overflow row is, so its footprint covers both.
 //! - The limits here are a part of the stored format: replicas must divide alike.
@@ -29,6 +30,8 @@ const UNDIVIDED_BYTES_MAX: usize = 4 << 10;
 const NEWEST_TRAITS_BYTES_MAX: usize = 2 << 10;
 /// The encoded size of a ledger that stays in the main row: about six orders.
 const LEDGER_BYTES_MAX: usize = 256;
+/// The same for the ledger of answers: about ten.
+const ANSWERS_BYTES_MAX: usize = 768;
 
 /// The id of a stored rollup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -144,8 +147,7 @@ impl RollupUpdate {
 
     /// Writes the main row, and the overflow row if it has changed.
     pub fn write(mut self, batch: &mut Batch<'_>) {
-        let ledger = &self.row.rollup.story.ledger;
-        let has_long_ledger = !ledger.is_empty() && codec::body_bytes(ledger) > LEDGER_BYTES_MAX;
+        let has_long_ledger = has_long_ledger(&self.row.rollup);
         if !self.row.has_overflow && self.overflow.is_none() && !has_long_ledger {
             let whole = codec::encode(&self.row);
             // Most rows are so small that their parts need not be measured.
@@ -166,17 +168,26 @@ impl RollupUpdate {
     }
 }
 
-/// Whether a rollup has traits, preferences, groups or orders, or has dropped one.
+/// Whether a rollup has traits, preferences, groups, orders or answers, or has dropped one.
 fn can_change_overflow(added: &Rollup) -> bool {
     added.traits != Monoid::empty()
         || added.preferences != Monoid::empty()
         || added.groups != Monoid::empty()
         || !added.story.ledger.is_empty()
+        || !added.surveys.is_empty()
+}
+
+fn has_long_ledger(rollup: &Rollup) -> bool {
+    let orders = &rollup.story.ledger;
+    let answers = &rollup.surveys;
+    !orders.is_empty() && codec::body_bytes(orders) > LEDGER_BYTES_MAX
+        || !answers.is_empty() && codec::body_bytes(answers) > ANSWERS_BYTES_MAX
 }
 
 fn take_ledger(main: &mut Rollup) -> Rollup {
     let mut overflow = Rollup::empty();
     mem::swap(&mut overflow.story.ledger, &mut main.story.ledger);
+    mem::swap(&mut overflow.surveys, &mut main.surveys);
     overflow
 }
 

@@ -201,15 +201,20 @@ fn a_rollup_that_shrinks_loses_its_overflow_row() {
 }
 
 #[test]
-fn a_ledger_of_many_orders_has_its_own_row() {
+fn a_ledger_of_many_orders_or_answers_has_its_own_row() {
+    check_long_ledger("Order Completed", &json!({"total": 9.5, "currency": "EUR"}));
+    check_long_ledger("Survey Answered", &json!({"survey": "nps", "score": 9}));
+}
+
+fn check_long_ledger(event: &str, properties: &Value) {
     let (stored, aliases) = (Stored::new(), Aliases::default());
     let add = |numbers: std::ops::Range<usize>| {
         let mut batch = stored.store.batch(GROUP);
         let mut update = RollupUpdate::begin(ID, &batch).unwrap();
         for number in numbers {
-            let properties = json!({"order_id": number, "total": 9.5, "currency": "EUR"});
-            let order =
-                samples::interaction(Kind::Track, "Order Completed", "{}", &properties.to_string());
+            let mut properties = properties.clone();
+            properties["order_id"] = number.into();
+            let order = samples::interaction(Kind::Track, event, "{}", &properties.to_string());
             let rollup = Rollup::of(&order).with_story(&Reading::of(&order, &aliases));
             update.add(&RollupRow::new(rollup, false), &batch).unwrap();
         }

@@ -6,7 +6,9 @@ use acquaint_experience_model::{
     By, Contribution, Customer, Definitions, Measure, Moment, Number, Outline, Question, Selection,
     Sum, stock,
 };
-use acquaint_profile::{Flags, Interaction, Timestamp, Trust, Value};
+use acquaint_profile::reading::{Aliases, Reading};
+use acquaint_profile::rollup::SurveyType;
+use acquaint_profile::{Flags, Interaction, Rollup, Timestamp, Trust, Value, fold};
 use rand::prelude::*;
 use serde_json::json;
 
@@ -203,6 +205,44 @@ fn selections(all: &[Contribution], question: &Question) -> Vec<Selection> {
         }
     }
     selections
+}
+
+#[test]
+fn the_profile_has_the_answers_of_the_measures() {
+    let aliases = Aliases::default();
+    let rollup = |one: &Interaction| Rollup::of(one).with_story(&Reading::of(one, &aliases));
+    let mut replaced = 0;
+    for seed in 0..10 * SEEDS {
+        let random = &mut StdRng::seed_from_u64(seed);
+        let sent = Vec::from_iter((0..12).map(|number| survey_message(random, number)));
+        let scores = fold(sent.iter().map(rollup)).rollup.surveys.scores();
+        let (own, last) = with_customer(&sent, &Definitions::default(), |customer| {
+            let moment = customer.at(Timestamp(NOW));
+            (moment.contribution(), moment.measures().nps.map(|one| one.score))
+        });
+        let nps = scores.get(&SurveyType::Nps);
+        let count = nps.map_or(0, |nps| nps.count);
+        assert_eq!(count, ask(&[own], ever("nps")).total.n, "seed {seed}");
+        let in_profile = nps.and_then(|nps| nps.last.as_ref()).map(|one| Number::from(one.value));
+        assert_eq!(in_profile, last, "seed {seed}");
+        let answers = sent.iter().filter(|one| one.event.as_deref() == Some("Survey Answered"));
+        replaced += answers.count() as u64 - count;
+    }
+    assert!(replaced > 10 * SEEDS, "{replaced}");
+}
+
+/// A message that sends or answers an NPS, with or without ids.
+fn survey_message(random: &mut StdRng, number: u32) -> Interaction {
+    let name = if random.random_bool(0.2) { "Survey Sent" } else { "Survey Answered" };
+    let time = NOW - random.random_range(0..3) * [HOUR, DAY, 20 * DAY].choose(random).unwrap();
+    let mut fields = json!({"survey": "nps", "score": random.random_range(0..=11)});
+    let id = ["ticket_id", "survey_id", "touchpoint", "other"].choose(random).unwrap();
+    fields[*id] = random.random_range(0..2).into();
+    Interaction {
+        message_id: format!("m{number}").parse().unwrap(),
+        trust: if random.random_bool(0.2) { Trust::Public } else { Trust::Server },
+        ..message(time, name, fields)
+    }
 }
 
 #[test]

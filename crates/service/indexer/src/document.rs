@@ -145,8 +145,8 @@ fn add_companies(document: &mut ProfileDocument, profile: &Profile) {
 }
 
 fn add_scores(document: &mut ProfileDocument, profile: &Profile) {
-    let surveys =
-        profile.rollup.surveys.entries.iter().map(|(survey, scores)| (survey.as_str(), scores));
+    let surveys = profile.rollup.surveys.scores();
+    let surveys = surveys.iter().map(|(survey, scores)| (survey.as_str(), scores));
     for (name, scores) in surveys.chain([("sentiment", &profile.rollup.sentiment)]) {
         document
             .scores

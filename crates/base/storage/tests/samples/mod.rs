@@ -90,7 +90,12 @@ pub(crate) fn rollup() -> Rollup {
         ),
     ];
     for (event, properties) in facts {
-        rollup.merge(&Rollup::of(&interaction(Kind::Track, event, "{}", properties)));
+        let message = interaction(Kind::Track, event, "{}", properties);
+        let own = Rollup::of(&message);
+        let aliases = acquaint_profile::reading::Aliases::default();
+        let reading = acquaint_profile::reading::Reading::of(&message, &aliases);
+        rollup.surveys.merge(&own.clone().with_story(&reading).surveys);
+        rollup.merge(&own);
     }
     rollup.merge(&Rollup::of(&interaction(Kind::Group, "g-1", r#"{"plan": "gold"}"#, "{}")));
     rollup

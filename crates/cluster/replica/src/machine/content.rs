@@ -54,7 +54,7 @@ fn sections(rollup: &Rollup) -> FactSections {
         (!rollup.groups.entries.is_empty(), FactSections::GROUPS),
         (!rollup.removals.entries.is_empty(), FactSections::GROUPS),
         (has_orders, FactSections::ORDERS),
-        (!rollup.surveys.entries.is_empty(), FactSections::SURVEYS),
+        (!rollup.surveys.is_empty(), FactSections::SURVEYS),
         (rollup.sentiment.count > 0, FactSections::SENTIMENT),
     ];
     let stated = stated.into_iter().filter(|(is_stated, _)| *is_stated);

@@ -24,11 +24,11 @@ impl Answer {
             _ => MeasuredSurvey::Review.name().to_owned(),
         };
         let survey = MeasuredSurvey::ALL.into_iter().find(|survey| survey.name() == name)?;
-        let score = reading.value(&["score", "rating"]).and_then(Thousandths::parse);
+        let score = reading.score();
         let default = settings.scales[survey as usize];
         Some(Self {
             survey,
-            score: score.zip(score.and_then(|score| Scale::of(reading, survey, score.0, default))),
+            score: score.zip(score.and_then(|score| survey.scale_of(reading, score, default))),
             text: report.text.clone().or_else(|| report.reason.clone()),
         })
     }

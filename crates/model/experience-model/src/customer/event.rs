@@ -4,7 +4,9 @@ use std::cmp::Ordering;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
+use acquaint_profile::reading::{
+    MatterStep, OrderStep, Questionnaire, Reading, Role, Side, SurveyStep, plain_name,
+};
 use acquaint_profile::{
     Interaction, Kind, MessageId, Money, Sequence, Thousandths, Timestamp, Value,
 };
@@ -12,7 +14,6 @@ use acquaint_story::{AGENTS, Report, Topic};
 use serde::{Deserialize, Serialize};
 
 use super::Answer;
-use super::questionnaire::Questionnaire;
 use crate::condition::Path;
 use crate::settings::Cause;
 use crate::{Definitions, Number};
@@ -117,7 +118,7 @@ pub(crate) struct Shape {
     /// Whether money is paid in it, without an order.
     pub(crate) is_payment: bool,
     /// The survey that it sends or answers.
-    pub(crate) questionnaire: Option<Box<Questionnaire>>,
+    pub(crate) questionnaire: Option<Box<(Questionnaire, SurveyStep)>>,
     pub(crate) friction: Option<Cause>,
     pub(crate) answer: Option<Box<Answer>>,
     pub(crate) report: Option<Box<Report>>,
@@ -166,7 +167,10 @@ impl Event {
             is_complaint: is_complaint(sent),
             is_cancellation: sent.is_cancellation(),
             is_payment: is_payment(sent),
-            questionnaire: Questionnaire::of(shown).map(Box::new),
+            questionnaire: Questionnaire::of(shown).map(|survey| {
+                let step = survey.step(shown);
+                Box::new((survey, step))
+            }),
             friction: friction(name, sent),
             answer: answer.and_then(|report| Answer::of(shown, report, settings)).map(Box::new),
             report,
@@ -292,6 +296,6 @@ pub(super) fn label(reading: &Reading<'_>, names: &[&str]) -> Option<String> {
     reading.id(names).as_deref().map(shortened)
 }
 
-pub(super) fn shortened(name: &str) -> String {
+pub(crate) fn shortened(name: &str) -> String {
     name.chars().filter(|letter| !letter.is_control()).take(LABEL_CHARS_MAX).collect()
 }

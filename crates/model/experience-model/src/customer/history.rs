@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use acquaint_profile::Kind;
-use acquaint_profile::reading::{Reading, Role, plain_name};
+use acquaint_profile::reading::{Questionnaire, Reading, Role, plain_name};
 use acquaint_story::Report;
 
 use super::Event;
-use super::questionnaire::Questionnaire;
 use crate::Definitions;
 use crate::account::Memberships;
 use crate::condition::{IN_CONTEXT, Paths};

@@ -24,7 +24,7 @@ use acquaint_story::{Matter, Order, Story};
 
 pub(crate) use answer::Answer;
 pub(crate) use case::{Case, Part, REPEAT_MS, RESPONSE_MS_MAX, late};
-pub(crate) use event::{Event, ORDER_COMPLETED, Place, Properties, Shape};
+pub(crate) use event::{Event, ORDER_COMPLETED, Place, Properties, Shape, shortened};
 pub(crate) use events::ORDERED;
 pub(crate) use friction::Friction;
 pub(crate) use history::is_event;

@@ -10,7 +10,9 @@ use acquaint_story::Matter;
 use serde::{Deserialize, Serialize};
 
 use crate::Moment;
-use crate::customer::{Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations, late};
+use crate::customer::{
+    Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations, late, shortened,
+};
 use crate::settings::{Cause, MeasuredSurvey, Scale};
 use crate::span::Span;
 use crate::zone::{DAY_MS, HOUR_MS};
@@ -276,7 +278,8 @@ impl<'m, 'a> Writer<'m, 'a> {
             self.answer(event, answer);
         }
         for sent in invitations(self.moment.all_events(None)) {
-            let (event, survey) = (sent.event, self.label(sent.survey.name.as_deref()));
+            let event = sent.event;
+            let survey = self.label(sent.survey.name.as_deref().map(shortened).as_deref());
             self.add(event.time, &event.place, Fact::Asked(survey));
             if sent.is_answered {
                 self.add(event.time, &event.place, Fact::Answered(survey));

@@ -5,11 +5,12 @@ mod survey;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use acquaint_profile::reading::Scale;
 use acquaint_profile::reading::plain_name;
 use serde_json::Value as Json;
 
 pub(crate) use cause::Cause;
-pub(crate) use survey::{MeasuredSurvey, Scale, Tone};
+pub(crate) use survey::{MeasuredSurvey, Tone};
 
 use crate::condition::Source;
 use crate::invalid::{Cursor, Invalid};

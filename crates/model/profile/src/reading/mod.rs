@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! interaction ─► standard names ─► role ─┬─► shelf of the index
-//!                  (aliases)             ├─► entry of the ledger of orders
+//!                  (aliases)             ├─► entry of the ledger of orders or of answers
 //!                                        ├─► entries of the index of things
 //!                                        └─► a visit of the customer, or not
 //! ```
@@ -16,8 +16,10 @@ mod internal;
 mod opt_outs;
 mod order_entry;
 mod payment;
+mod questionnaire;
 mod removal;
 mod role;
+mod scale;
 mod side;
 mod subscription;
 mod system;
@@ -34,10 +36,13 @@ pub use data::Data;
 pub use internal::{InternalPart, is_internal_mark, is_internal_name, is_internal_trait};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
+pub(crate) use questionnaire::SCORES;
+pub use questionnaire::{Questionnaire, SurveyStep};
 pub use removal::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT};
 pub use role::{
     CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS, is_reference,
 };
+pub use scale::Scale;
 pub use side::{SIDES, Side};
 pub use subscription::{SUBSCRIPTION_IDS, SubscriptionStep};
 pub use system::{ID_SYSTEM, System};

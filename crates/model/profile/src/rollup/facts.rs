@@ -15,6 +15,7 @@ use super::{
     TRAIT_BYTES_MAX, Tally,
 };
 use crate::interaction::FactEvent;
+use crate::reading::SCORES;
 use crate::value::{Amount, map_size_bytes};
 use crate::{
     Currency, Flags, Interaction, Kind, Money, Monoid, Thousandths, Timestamp, Trust, Value,
@@ -283,19 +284,16 @@ impl<'a> Facts<'a> {
         part.add(currency, purchase);
     }
 
+    /// Only checks an answer. It enters the ledger together with the story.
     fn survey(&mut self) {
         let Some(survey) = text(self.property("survey")).and_then(SurveyType::parse) else {
             return self.refuse("survey", "nps, csat or ces");
         };
-        let range = Thousandths(0)..=survey.score_max();
-        let score = self.property("score").and_then(Thousandths::parse);
-        match score.filter(|score| range.contains(score)) {
-            Some(score) => {
-                let answer = Scores::one(self.entry(score));
-                self.rollup.surveys.add(survey, &answer);
-            }
-            None if survey == SurveyType::Nps => self.refuse("score", "a number from 0 to 10"),
-            None => self.refuse("score", "a number from 0 to 100"),
+        let score = SCORES.into_iter().find_map(|name| self.property(name));
+        match score.and_then(Thousandths::parse) {
+            Some(score) if survey.takes(score) => {}
+            _ if survey == SurveyType::Nps => self.refuse("score", "a number from 0 to 10"),
+            _ => self.refuse("score", "a number from 0 to 100"),
         }
     }
 

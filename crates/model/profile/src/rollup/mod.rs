@@ -12,12 +12,14 @@
 //! - All numbers are integers. Sums are wide enough never to overflow or saturate.
 //! - Every part is bounded by a named constant and records whether data was dropped (`truncated`).
 
+mod answer_book;
 mod consent;
 mod days;
 mod decisions;
 mod facts;
 mod last_alias;
 mod latest;
+mod ledger;
 mod not_taken;
 mod order_book;
 mod parts;
@@ -36,6 +38,7 @@ mod trait_rules;
 
 use serde::{Deserialize, Serialize};
 
+pub use answer_book::{ANSWERS_MAX, AnswerBook};
 pub use consent::Consent;
 pub use days::Days;
 pub(crate) use decisions::Decider;
@@ -82,8 +85,6 @@ pub const EVENTS_MAX: usize = 256;
 pub const CURRENCIES_MAX: usize = 16;
 /// The number of message types.
 pub const KINDS_MAX: usize = 6;
-/// The number of survey types.
-pub const SURVEYS_MAX: usize = 3;
 
 /// The value of each trait.
 pub type Traits = Latest<String, Value, TRAITS_MAX>;
@@ -115,8 +116,8 @@ pub struct Rollup {
     pub purchases: Sample<Currency, Purchases, CURRENCIES_MAX>,
     /// Orders and refunds of all other sources, by currency.
     pub claimed_purchases: Sample<Currency, Purchases, CURRENCIES_MAX>,
-    /// Answers by type of survey.
-    pub surveys: Sample<SurveyType, Scores, SURVEYS_MAX>,
+    /// The answers to surveys. Like the story, they need the standard names of a [`Reading`].
+    pub surveys: AnswerBook,
     /// Sentiment scores, from −1 to 1.
     pub sentiment: Scores,
     /// The days with a visit.
@@ -189,6 +190,7 @@ impl Rollup {
             ("consents", self.consents.truncated),
             ("groups", self.groups.truncated),
             ("orders", has_lost_sums || self.story.ledger.is_truncated()),
+            ("surveys", self.surveys.is_truncated()),
             ("activeDays", self.active_days.truncated),
         ];
         parts.into_iter().filter(|(_, truncated)| *truncated).map(|(name, _)| name)
@@ -208,7 +210,7 @@ impl Monoid for Rollup {
             groups: Latest::empty(),
             purchases: Sample::empty(),
             claimed_purchases: Sample::empty(),
-            surveys: Sample::empty(),
+            surveys: AnswerBook::empty(),
             sentiment: Scores::empty(),
             active_days: Days::empty(),
             story: StorySum::empty(),

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
+use super::ledger::{add_sorted, take_oldest};
 use super::{CURRENCIES_MAX, Purchases, Sample, Sender};
 use crate::reading::{OrderEntry, OrderStep, Reading};
 use crate::{Currency, Flags, Monoid, OrderMessage, OrderRules, Orders, Settlement};
@@ -56,12 +57,7 @@ impl Book {
 
     fn absorb(&mut self, other: Self) {
         self.sums.absorb(other.sums);
-        // Most entries arrive in the order of time.
-        let is_sorted = self.entries.last() <= other.entries.first();
-        self.entries.extend(other.entries);
-        if !is_sorted {
-            self.entries.sort();
-        }
+        add_sorted(&mut self.entries, other.entries);
         if self.entries.len() > ORDER_ENTRIES_MAX {
             self.keep_newest(ORDER_ENTRIES_MAX, |step| !step.confirms());
             self.keep_newest(CONFIRMATIONS_MAX, OrderStep::confirms);
@@ -69,9 +65,7 @@ impl Book {
     }
 
     fn keep_newest(&mut self, max: usize, is_limited: fn(OrderStep) -> bool) {
-        let count = self.entries.iter().filter(|entry| is_limited(entry.step)).count();
-        let limited = self.entries.extract_if(.., |entry| is_limited(entry.step));
-        for entry in Vec::from_iter(limited.take(count.saturating_sub(max))) {
+        for entry in take_oldest(&mut self.entries, max, |entry| is_limited(entry.step)) {
             self.sums.truncated = true;
             self.add_up(&entry);
         }

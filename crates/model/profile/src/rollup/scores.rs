@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::rollup::{Entry, SampleKey};
+use crate::reading::Scale;
+use crate::rollup::Entry;
 use crate::{Monoid, Thousandths};
 
 /// The supported types of survey.
@@ -34,18 +35,10 @@ impl SurveyType {
             .find(|survey| survey.as_str() == name)
     }
 
-    /// The highest valid score. The lowest is 0.
-    pub(crate) fn score_max(self) -> Thousandths {
-        match self {
-            SurveyType::Nps => Thousandths(10_000),
-            SurveyType::Csat | SurveyType::Ces => Thousandths(100_000),
-        }
-    }
-}
-
-impl SampleKey for SurveyType {
-    fn text(&self) -> &str {
-        self.as_str()
+    /// Whether a score is in its range.
+    pub(crate) fn takes(self, score: Thousandths) -> bool {
+        let widest = if self == SurveyType::Nps { Scale::NPS } else { Scale::PERCENT };
+        widest.contains(score)
     }
 }
 

@@ -2,12 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Days, Entry, OrderBook, Rollup, StatementKey, facts};
-use crate::reading::{Reading, Role};
+use super::{AnswerBook, Days, Entry, OrderBook, Rollup, StatementKey, facts};
+use crate::reading::Reading;
 use crate::{Interaction, Monoid, Trust};
-
-/// The properties that surveys and sentiment are read from.
-const SCORES: [&str; 3] = ["survey", "score", "sentiment"];
 
 /// The size of the index of notable interactions, and the orders by id.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +24,7 @@ impl Rollup {
             return self;
         }
         self.story.ledger = OrderBook::of(reading);
+        self.surveys = AnswerBook::of(reading);
         if reading.is_removal() && reading.interaction.trust == Trust::Server {
             let subject = reading.account_id().unwrap_or_default();
             let entry = Entry::of(reading.interaction, true);
@@ -39,16 +37,11 @@ impl Rollup {
             self.channels.entries.values_mut().for_each(|tally| tally.last = None);
             self.active_days = Days::empty();
         }
-        let lacks_scores = reading.role == Role::Answer && self.surveys.entries.is_empty()
-            || self.sentiment.count == 0 && reading.value(&["sentiment"]).is_some();
-        if lacks_scores {
-            let named = |name: &str| Some((name.to_owned(), reading.value(&[name])?.clone()));
-            let standard = facts::of(&Interaction {
-                event: Some(reading.event.to_string()),
-                properties: SCORES.into_iter().filter_map(named).collect(),
-                ..reading.interaction.clone()
-            });
-            (self.surveys, self.sentiment) = (standard.surveys, standard.sentiment);
+        // The sentiment can have another name, which only the reading knows.
+        if let Some(score) = reading.value(&["sentiment"]).filter(|_| self.sentiment.count == 0) {
+            let properties = [("sentiment".to_owned(), score.clone())].into();
+            let standard = Interaction { properties, ..reading.interaction.clone() };
+            self.sentiment = facts::of(&standard).sentiment;
         }
         self
     }

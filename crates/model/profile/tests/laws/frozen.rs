@@ -16,11 +16,11 @@ fn digest(rollups: &[Rollup]) -> String {
 #[test]
 fn the_rollup_of_an_interaction_is_frozen() {
     let rollups: Vec<Rollup> = draw::fixed(2_000).iter().map(Rollup::of).collect();
-    assert_eq!(digest(&rollups), "1208958e608c63323c59f47e4d513bc4");
+    assert_eq!(digest(&rollups), "4e9f52a2368275d421bb9032f526bb92");
 }
 
 #[test]
 fn the_sum_of_rollups_is_frozen() {
     let interactions = draw::fixed(2 * draw::PAST_BOUNDS);
-    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "6babb0c6b7b614f8297de9173874d216");
+    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "2931b5d60137aee2f82ffd210b76d2b7");
 }

@@ -215,7 +215,8 @@ impl ProfileJson<'_> {
             map.serialize_entry("orders", &Map(orders))?;
         }
         if self.wants(Section::Surveys) {
-            let mut surveys: Vec<(&str, ScoreSummary<'_>)> = (rollup.surveys.entries.iter())
+            let scores = rollup.surveys.scores();
+            let mut surveys: Vec<(&str, ScoreSummary<'_>)> = (scores.iter())
                 .filter_map(|(survey, scores)| Some((survey.as_str(), ScoreSummary::of(scores)?)))
                 .collect();
             surveys.sort_unstable_by_key(|(name, _)| *name);

@@ -1,7 +1,7 @@
 //! Every surface has the same totals and states, whatever happens to the messages.
 //!
 //! The expected figures come from the stored messages alone. Steps name their customer or only
-//! their order or ticket, and arrive in any order.
+//! their order or ticket, and arrive in any order. The rating of a ticket can be replaced.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -25,6 +25,7 @@ const DAY: i64 = 24 * HOUR;
 /// The amount of each order, and of each refund.
 const PRICE: i64 = 40;
 const REFUND: i64 = 10;
+const RATED: &str = "Survey Answered";
 
 /// The figures of a customer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -32,12 +33,16 @@ struct Totals {
     orders: i64,
     revenue: i64,
     refunded: i64,
+    /// The ratings that count, and the sum of their scores.
+    ratings: (i64, i64),
 }
 
 impl Totals {
     fn of_profile(profile: &Value) -> Self {
         let money = &profile["orders"]["EUR"];
+        let rated = &profile["surveys"]["csat"];
         Self {
+            ratings: ratings(&rated["count"], &rated["mean"]),
             orders: whole(&money["orders"]),
             revenue: whole(&money["revenue"]),
             refunded: whole(&money["refunded"]),
@@ -65,6 +70,8 @@ struct Expected {
     totals: Totals,
     open_tickets: usize,
     has_solved_ticket: bool,
+    /// The time and the score of the last rating.
+    last_rating: Option<(String, i64)>,
     message_ids: BTreeSet<String>,
 }
 
@@ -72,6 +79,12 @@ struct Expected {
 fn whole(value: &Value) -> i64 {
     let amount = value.as_str().map(|text| text.parse::<f64>().unwrap());
     amount.or(value.as_f64()).unwrap_or_default() as i64
+}
+
+/// The number of ratings and their sum, from this number and their mean.
+fn ratings(count: &Value, mean: &Value) -> (i64, i64) {
+    let sum = mean.as_f64().unwrap_or_default() * count.as_f64().unwrap_or_default();
+    (whole(count), sum.round() as i64)
 }
 
 fn list(value: &Value) -> impl Iterator<Item = &Value> {
@@ -95,7 +108,7 @@ fn messages(rng: &mut StdRng) -> Vec<Value> {
     let mut all = Vec::new();
     for number in 0..16 {
         let user = *USERS.choose(rng).unwrap();
-        let mut time = now() - rng.random_range(10..30) * DAY;
+        let mut time = now() - rng.random_range(10..30) * DAY + number;
         let order = |total: i64| json!({"order_id": number, "total": total, "currency": "EUR"});
         let steps = if number < 12 {
             vec![
@@ -106,14 +119,21 @@ fn messages(rng: &mut StdRng) -> Vec<Value> {
             ]
         } else {
             let ticket = json!({"ticket_id": number});
-            vec![("Ticket Opened", ticket.clone(), 1.0), ("Ticket Solved", ticket, 0.6)]
+            let rating =
+                |score: i64| json!({"ticket_id": number, "survey": "csat", "score": score});
+            vec![
+                ("Ticket Opened", ticket.clone(), 1.0),
+                ("Ticket Solved", ticket, 0.6),
+                (RATED, rating(rng.random_range(1..=2)), 0.9),
+                (RATED, rating(rng.random_range(3..=5)), 0.7),
+            ]
         };
         for (place, (name, properties, chance)) in steps.into_iter().enumerate() {
             time += 2 * DAY;
             let mut message = event(user, name, time, properties);
             message["messageId"] = format!("m-{number}-{place}").into();
             // A failure alone gives its customer no order, so it always comes by the id here.
-            if name == "Refund Failed" || place > 0 && rng.random_bool(0.6) {
+            if name == "Refund Failed" || place > 0 && name != RATED && rng.random_bool(0.6) {
                 message.as_object_mut().unwrap().remove("userId");
             }
             all.extend(rng.random_bool(chance).then_some(message));
@@ -134,7 +154,18 @@ fn expected(lines: &[Value]) -> BTreeMap<String, Expected> {
     }
     let ids = lines.iter().filter_map(|line| line["profile"]["id"].as_str());
     let mut customers = BTreeMap::from_iter(ids.map(|id| (id.to_owned(), Expected::default())));
-    for steps in things.values() {
+    for steps in things.values_mut() {
+        // A rating names its customer, and gives them no step of its ticket.
+        let ratings = Vec::from_iter(steps.extract_if(.., |one| one["event"] == RATED));
+        if let Some(last) = ratings.iter().max_by_key(|one| text(&one["time"])) {
+            let customer = customers.get_mut(&text(&last["profileId"])).unwrap();
+            let score = whole(&last["properties"]["score"]);
+            customer.totals.ratings.0 += 1;
+            customer.totals.ratings.1 += score;
+            let rating = Some((text(&last["time"]), score));
+            customer.last_rating = customer.last_rating.take().max(rating);
+            customer.message_ids.extend(ratings.iter().map(|one| text(&one["messageId"])));
+        }
         let names_user = |one: &&&Value| text(&one["identifiers"][0]).starts_with("user_id:");
         let Some(own) = steps.iter().find(names_user) else { continue };
         let customer = customers.get_mut(&text(&own["profileId"])).unwrap();
@@ -192,13 +223,18 @@ async fn check_customer(shop: &Shop, id: &str, expected: &Expected) -> Result<()
     let fields = vec!["story".to_owned(), "measures".to_owned()];
     let query = ProfileQuery { fields, ..Default::default() };
     let profile = json!(service.profile(id, &query).await.map_err(failed)?);
-    compare("story", Totals::of_story(&profile["story"]), totals)?;
+    let of_orders = Totals { ratings: (0, 0), ..totals };
+    compare("story", Totals::of_story(&profile["story"]), of_orders)?;
     let open = list(&profile["story"]["matters"]).filter(|matter| matter["state"] != "closed");
     compare("open tickets", open.count(), expected.open_tickets)?;
     let page = json!(service.orders(id, &Default::default()).await.map_err(failed)?);
-    compare("page of orders", Totals::of_story(&page), totals)?;
+    compare("page of orders", Totals::of_story(&page), of_orders)?;
     compare("measure orders", whole(&profile["measures"]["orders"]), totals.orders)?;
     compare("measure clv", whole(&profile["measures"]["clv"][0]["historic"]), totals.net())?;
+
+    let last = expected.last_rating.as_ref().map_or(0, |(_, score)| *score);
+    compare("last rating", whole(&plain["surveys"]["csat"]["last"]), last)?;
+    compare("measure csat", whole(&profile["measures"]["csat"]["score"]), last)?;
 
     let query = TimelineQuery { limit: Some(100), ..Default::default() };
     let timeline = service.timeline(id, &query).await.map_err(failed)?.interactions;
@@ -215,6 +251,7 @@ async fn check_customer(shop: &Shop, id: &str, expected: &Expected) -> Result<()
     let mut wanted = Vec::new();
     wanted.extend((totals.orders > 0).then(|| format!(", {}.00 EUR", totals.revenue)));
     wanted.extend((totals.refunded > 0).then(|| format!(", {}.00 EUR", totals.refunded)));
+    wanted.extend((totals.ratings.0 > 1).then(|| format!(" of {} answers", totals.ratings.0)));
     compare(&context, wanted.iter().all(|figure| context.contains(figure.as_str())), true)
 }
 
@@ -225,6 +262,7 @@ async fn check_population(shop: &Shop, all: &BTreeMap<String, Expected>) -> Resu
     };
     compare("valuable", shop.members("valuable").await, those(|one| one.totals.net() >= 70))?;
     compare("helped", shop.members("helped").await, those(|one| one.has_solved_ticket))?;
+    compare("raters", shop.members("raters").await, those(|one| one.totals.ratings.0 >= 2))?;
 
     let request = SearchRequest { query: "orders:>=1".to_owned(), ..Default::default() };
     let found = shop.service.search(&request, AT).await.unwrap().customers.into_iter();
@@ -242,7 +280,10 @@ async fn check_population(shop: &Shop, all: &BTreeMap<String, Expected>) -> Resu
         let measure = shop.service.measure(name, &typed(json!({"within": "90d"})), AT).await;
         compare(name, whole(&json!(measure.unwrap().value)), expected)?;
     }
-    Ok(())
+    let mean = shop.service.measure("csat.mean", &typed(json!({"within": "90d"})), AT).await;
+    let mean = json!(mean.unwrap());
+    let expected = (sum(|one| one.ratings.0), sum(|one| one.ratings.1));
+    compare("csat.mean", ratings(&mean["n"], &mean["value"]), expected)
 }
 
 async fn check_once(shop: &Shop, follower: &mut Follower) -> Result<(), String> {
@@ -286,6 +327,8 @@ async fn all_surfaces_agree_through_merges_undo_retention_and_erasure() {
         let (shop, rng) = (Shop::new().await, &mut StdRng::seed_from_u64(seed));
         shop.put("valuable", json!({"when": {"measure": "clv", "at_least": 70}})).await.unwrap();
         shop.put("helped", json!({"when": {"did": "Ticket Solved"}})).await.unwrap();
+        let raters = json!({"when": {"did": RATED, "times": {"at_least": 2}}});
+        shop.put("raters", raters).await.unwrap();
         let cursor = shop.service.changes(&ChangesQuery::default()).await.unwrap().cursor;
         let mut follower = Follower { cursor, totals: BTreeMap::new() };
         let messages = messages(rng);
