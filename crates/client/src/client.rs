@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use acquaint_api::ReadOptions;
+use acquaint_api::audit::{SURFACE_HEADER, Surface};
 use acquaint_api::cluster::AdmissionBody;
 use acquaint_api::profiles::HealthBody;
 use reqwest::header::HeaderValue;
@@ -31,6 +32,8 @@ pub struct Client {
     write_key: Option<String>,
     /// The reason of the requests, for the audit log.
     reason: Option<HeaderValue>,
+    /// Whether the requests are those of the tools of an agent.
+    is_for_agent: bool,
 }
 
 impl Client {
@@ -65,7 +68,7 @@ impl Client {
         // A machine without any authority can still use plain HTTP.
         let http = if base.scheme() == "http" { http.tls_certs_only([]) } else { http };
         let http = certificates.apply(http)?.build().map_err(ClientError::Setup)?;
-        Ok(Self { http, base, token: None, write_key: None, reason: None })
+        Ok(Self { http, base, token: None, write_key: None, reason: None, is_for_agent: false })
     }
 
     /// Whether its token is one for a single customer.
@@ -93,6 +96,14 @@ impl Client {
     pub fn with_reason(mut self, reason: Option<&str>) -> Self {
         let reason = reason.map(|reason| reason.replace(char::is_control, " "));
         self.reason = reason.and_then(|reason| HeaderValue::from_bytes(reason.as_bytes()).ok());
+        self
+    }
+
+    /// Declares that an agent makes the requests. The audit log then has each read of a customer,
+    /// with the surface `mcp`.
+    #[must_use]
+    pub fn for_agent(mut self) -> Self {
+        self.is_for_agent = true;
         self
     }
 
@@ -149,6 +160,9 @@ impl Client {
         let mut request = self.request(method, path);
         if let Some(reason) = &self.reason {
             request = request.header("acquaint-reason", reason);
+        }
+        if self.is_for_agent {
+            request = request.header(SURFACE_HEADER, Surface::Mcp.as_str());
         }
         match &self.token {
             Some(token) => request.bearer_auth(token),

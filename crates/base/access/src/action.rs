@@ -2,8 +2,6 @@
 
 use std::fmt;
 
-use acquaint_storage::AuditClass;
-
 /// Declares the actions with their names.
 macro_rules! actions {
     ($($action:ident = $name:literal,)*) => {
@@ -125,57 +123,79 @@ actions! {
     AddReadReplica = "add_read_replica",
     PlanLayout = "plan_layout",
     ApplyLayout = "apply_layout",
+    DropRecords = "drop_records",
 }
 
 impl Action {
-    /// The class of its records. Those of the rare class are never sampled.
-    pub fn class(self) -> AuditClass {
-        match self {
+    /// The action with this name.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|action| action.as_str() == name)
+    }
+
+    /// Whether it lists customers. Such a read is recorded for every caller.
+    pub fn is_list(self) -> bool {
+        matches!(
+            self,
+            Self::Search
+                | Self::ListCandidates
+                | Self::ListHubs
+                | Self::ListMerges
+                | Self::MatchPerson
+                | Self::ListDuplicates
+                | Self::PreviewDuplicates
+                | Self::ReadMembers
+                | Self::ReadAccounts
+        )
+    }
+
+    /// Whether it is an everyday read, which is neither a change nor an export.
+    pub fn is_routine(self) -> bool {
+        matches!(
+            self,
             Self::ReadProfile
-            | Self::ReadProfiles
-            | Self::Search
-            | Self::ReadTimeline
-            | Self::ReadStory
-            | Self::ReadIdentifiers
-            | Self::ReadGraph
-            | Self::ExplainIdentity
-            | Self::ExamineIdentity
-            | Self::ListCandidates
-            | Self::ListHubs
-            | Self::ListMerges
-            | Self::PreviewFact
-            | Self::MatchPerson
-            | Self::ListDuplicates
-            | Self::PreviewDuplicates
-            | Self::ListMergeRuns
-            | Self::ReadChanges
-            | Self::ReadSegments
-            | Self::ReadComputedTraits
-            | Self::ReadMembers
-            | Self::ExplainMembership
-            | Self::ReadTransitions
-            | Self::ReadMeasures
-            | Self::ReadAccounts
-            | Self::ListFacts
-            | Self::ListSources
-            | Self::ReadRules
-            | Self::ListKeys
-            | Self::CreateCustomerToken
-            | Self::ReadPrivacyPolicy
-            | Self::ListWebhooks
-            | Self::ReadDeadLetters
-            | Self::ListDeliveries
-            | Self::ReadAnnotation
-            | Self::ReadErasures
-            | Self::ReadRetention
-            | Self::PreviewImportUndo
-            | Self::ListImports
-            | Self::ReadCluster
-            | Self::ReadNode
-            | Self::ListWorkers
-            | Self::ListWorkspaces => AuditClass::Frequent,
-            _ => AuditClass::Rare,
-        }
+                | Self::ReadProfiles
+                | Self::Search
+                | Self::ReadTimeline
+                | Self::ReadStory
+                | Self::ReadIdentifiers
+                | Self::ReadGraph
+                | Self::ExplainIdentity
+                | Self::ExamineIdentity
+                | Self::ListCandidates
+                | Self::ListHubs
+                | Self::ListMerges
+                | Self::PreviewFact
+                | Self::MatchPerson
+                | Self::ListDuplicates
+                | Self::PreviewDuplicates
+                | Self::ListMergeRuns
+                | Self::ReadChanges
+                | Self::ReadSegments
+                | Self::ReadComputedTraits
+                | Self::ReadMembers
+                | Self::ExplainMembership
+                | Self::ReadTransitions
+                | Self::ReadMeasures
+                | Self::ReadAccounts
+                | Self::ListFacts
+                | Self::ListSources
+                | Self::ReadRules
+                | Self::ListKeys
+                | Self::CreateCustomerToken
+                | Self::ReadPrivacyPolicy
+                | Self::ListWebhooks
+                | Self::ReadDeadLetters
+                | Self::ListDeliveries
+                | Self::ReadAnnotation
+                | Self::ReadErasures
+                | Self::ReadRetention
+                | Self::PreviewImportUndo
+                | Self::ListImports
+                | Self::ReadCluster
+                | Self::ReadNode
+                | Self::ListWorkers
+                | Self::ListWorkspaces
+        )
     }
 
     /// Whether it shows the state of the cluster. Its answer never waits for a record, because

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use acquaint_api::audit::Surface;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
@@ -32,6 +33,8 @@ pub struct Caller {
     pub messages_per_second: u32,
     /// The reason of the request, for the audit log. Empty if the caller gave none.
     pub reason: String,
+    /// The way by which the request came, for the audit log.
+    pub surface: Surface,
     /// The limit of a token for one customer. All other members are those of its parent, or less.
     pub confinement: Option<Arc<Confinement>>,
     /// The parameter `proof` of the request. Without it, the workspace decides about claims.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::IdentifierId;
+use acquaint_storage::AuditClass;
 use acquaint_storage::command::AuditRecord;
 use acquaint_storage::row::{ALL_CUSTOMERS, AuditRow};
 use rand::RngExt;
@@ -44,7 +45,7 @@ impl Operation {
     }
 
     /// The record of the operation, whose outcome is unknown.
-    pub fn into_record(self, caller: &Caller) -> AuditRecord {
+    pub fn into_record(self, caller: &Caller, class: AuditClass) -> AuditRecord {
         let Self { action, object, mut customers } = self;
         // No use case of such a token has an object of its own.
         let object = caller.confinement.as_ref().map_or(object, |own| own.token_id.clone());
@@ -53,17 +54,17 @@ impl Operation {
         }
         AuditRecord {
             workspace: caller.workspace,
-            class: action.class(),
+            class,
             time: now(),
             id: rand::rng().random(),
             row: AuditRow {
-                index: 0,
                 source: caller.source.clone(),
+                surface: caller.surface.as_str().to_owned(),
                 action: action.as_str().to_owned(),
                 object,
                 customers,
                 reason: caller.reason.clone(),
-                outcome: None,
+                ..AuditRow::default()
             },
         }
     }

@@ -32,6 +32,8 @@ pub struct Grant {
     pub subject: String,
     /// The end of the token, in seconds since 1970.
     pub exp: u64,
+    /// Whether the claims show that the subject is a program. In doubt it is a person.
+    pub is_of_program: bool,
     scopes: Vec<String>,
 }
 
@@ -72,8 +74,23 @@ impl TokenForm {
             }
         }
         let subject = claims["sub"].as_str().ok_or(ErrorKind::InvalidSubject)?.to_owned();
-        Ok(Grant { subject, exp: claims["exp"].as_u64().unwrap_or_default(), scopes })
+        let exp = claims["exp"].as_u64().unwrap_or_default();
+        Ok(Grant { subject, exp, is_of_program: is_of_program(claims), scopes })
     }
+}
+
+/// Whether a client has got the token for itself.
+///
+/// Its subject is then the client (RFC 9068, and `cid` at Okta), or its object id at Entra ID. Auth0
+/// names the grant, and Keycloak has a service account for each client.
+fn is_of_program(claims: &Value) -> bool {
+    let is_subject = |name: &str| claims.get(name) == Some(&claims["sub"]);
+    let client = claims["azp"].as_str().map(str::to_lowercase);
+    let user = claims["preferred_username"].as_str();
+    let account = user.and_then(|name| name.strip_prefix("service-account-"));
+    ["client_id", "azp", "cid", "oid"].into_iter().any(is_subject)
+        || claims["gty"] == "client-credentials"
+        || account.is_some() && account == client.as_deref()
 }
 
 /// Whether Entra ID has issued the token for a person. The subject of a program is its object id.

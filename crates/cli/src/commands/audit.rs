@@ -16,7 +16,7 @@ const ROWS_MAX: usize = 1_000;
 /// The arguments of `audit`.
 #[derive(Debug, Args)]
 pub(crate) struct Arguments {
-    /// Only requests about this customer: an identifier as namespace:value, or a profile id (pf_…)
+    /// Only requests about this customer, also under another profile: an identifier as namespace:value, or a profile id (pf_…)
     #[arg(long, value_name = "KEY", value_parser = connect::key)]
     customer: Option<String>,
     /// Only requests with the access key that has this id
@@ -75,27 +75,41 @@ fn text(lines: VecDeque<AuditLine>) -> String {
     if lines.is_empty() {
         return "no records\n".to_owned();
     }
-    let heading = ["time (UTC)", "key", "action", "about", "outcome", "reason"];
+    let heading = ["time (UTC)", "key", "surface", "action", "about", "outcome", "reason"];
     table(heading, lines.iter().map(row))
 }
 
-fn row(line: &AuditLine) -> [String; 6] {
+fn row(line: &AuditLine) -> [String; 7] {
     // To the second.
     let time = line.time.get(..19).unwrap_or(&line.time).replacen('T', " ", 1);
-    let about = match (line.customers.as_slice(), &line.object) {
-        (_, _) if line.all_customers => "all customers".to_owned(),
-        (_, Some(object)) => object.clone(),
-        ([first], None) => first.clone(),
-        ([first, others @ ..], None) => format!("{first} and {} more", others.len()),
-        ([], None) => String::new(),
+    let action = match &line.repeats {
+        Some(repeats) => format!("{} ({} times)", line.action, repeats.count),
+        None => line.action.clone(),
     };
+    let surface = line.surface.as_str().to_owned();
     let reason = line.reason.clone().unwrap_or_default();
-    [time, line.key.clone(), line.action.clone(), about, line.outcome.clone(), reason]
+    [time, line.key.clone(), surface, action, about(line), line.outcome.clone(), reason]
         .map(|text| printable(&text))
+}
+
+/// The object and the customers. The first is the profile that showed the wanted customer's data.
+fn about(line: &AuditLine) -> String {
+    if line.all_customers {
+        return "all customers".to_owned();
+    }
+    let first = line.shown_as.first().or(line.customers.first());
+    let customers = first.map(|first| match line.customers.len() {
+        0 | 1 => first.clone(),
+        count => format!("{first} and {} more", count - 1),
+    });
+    let mark = line.incomplete.then(|| "incomplete".to_owned());
+    Vec::from_iter([line.object.clone(), customers, mark].into_iter().flatten()).join(", ")
 }
 
 #[cfg(test)]
 mod tests {
+    use acquaint_api::audit::{AuditRepeats, Surface};
+
     use super::*;
 
     #[test]
@@ -103,27 +117,31 @@ mod tests {
         let line = |action: &str, customers: &[&str]| AuditLine {
             time: "2026-01-02T03:04:05.678Z".to_owned(),
             key: "agent-desk".to_owned(),
+            surface: Surface::Api,
             action: action.to_owned(),
-            object: None,
             customers: customers.iter().map(|&id| id.to_owned()).collect(),
-            all_customers: false,
-            reason: None,
             outcome: "ok".to_owned(),
-            position: 7,
+            ..AuditLine::default()
         };
         let read = AuditLine {
             reason: Some("ticket 4711".to_owned()),
+            shown_as: vec!["pf_b".to_owned()],
             ..line("read_profile", &["pf_a", "pf_b"])
         };
         let export = AuditLine { all_customers: true, ..line("export_customers", &[]) };
-        let undo = AuditLine { object: Some("0a1b".to_owned()), ..line("undo_fact", &["pf_a"]) };
+        let polls = AuditLine {
+            surface: Surface::Console,
+            object: Some("vip".to_owned()),
+            repeats: Some(AuditRepeats { count: 9, since: String::new() }),
+            ..line("read_members", &["pf_a"])
+        };
         let expected = "\
-time (UTC)           key         action            about            outcome  reason
-2026-01-02 03:04:05  agent-desk  read_profile      pf_a and 1 more  ok       ticket 4711
-2026-01-02 03:04:05  agent-desk  export_customers  all customers    ok
-2026-01-02 03:04:05  agent-desk  undo_fact         0a1b             ok
+time (UTC)           key         surface  action                  about            outcome  reason
+2026-01-02 03:04:05  agent-desk  api      read_profile            pf_b and 1 more  ok       ticket 4711
+2026-01-02 03:04:05  agent-desk  api      export_customers        all customers    ok
+2026-01-02 03:04:05  agent-desk  console  read_members (9 times)  vip, pf_a        ok
 ";
-        assert_eq!(text(VecDeque::from([read, export, undo])), expected);
+        assert_eq!(text(VecDeque::from([read, export, polls])), expected);
         assert_eq!(text(VecDeque::new()), "no records\n");
     }
 }

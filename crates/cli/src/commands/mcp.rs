@@ -15,6 +15,6 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    acquaint_mcp::serve_stdio(Arc::new(arguments.connection.client()?)).await?;
+    acquaint_mcp::serve_stdio(Arc::new(arguments.connection.client()?.for_agent())).await?;
     Ok(Exit::Success)
 }

@@ -14,6 +14,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use acquaint_access::{
     Caller, LoginSecret, Memo, PrivacyPolicy, Scope, StoredExperience, Workspace, now,
 };
+use acquaint_api::audit::Surface;
 use acquaint_identity::Trust;
 use acquaint_profile::{WorkspaceId, Zone};
 use acquaint_storage::row::{
@@ -347,6 +348,7 @@ impl Holder {
             purposes: Arc::new(row.purposes.clone()),
             messages_per_second: row.messages_per_second,
             reason: String::new(),
+            surface: Surface::Api,
             confinement: None,
             proof: None,
         };

@@ -1,12 +1,13 @@
 //! The audit records that wait for the registry.
 //!
 //! ```text
-//! records ─► waiting ─► one batch in flight ─► written
-//!                          ▲       │
-//!                          └ again ┘ requests that wait for a record fail, new ones at once
+//! records ─► lanes ─► one batch in flight ─► written
+//!                        ▲       │
+//!                        └ again ┘ requests that wait for a record fail, new ones at once
 //! ```
 //!
-//! - The size of the buffer is limited. Records of reads leave room for those of changes.
+//! - Each class of each workspace has a lane of limited size, and the lanes take turns. A flood in
+//!   one lane neither delays nor displaces the records of another.
 //! - A batch that cannot be written is repeated until it is, so that no record is lost while the
 //!   registry has no leader.
 
@@ -15,16 +16,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_api::ErrorCode;
+use acquaint_profile::WorkspaceId;
 use acquaint_storage::AuditClass;
 use acquaint_storage::command::AuditRecord;
+use acquaint_storage::row::ShownProfile;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
-/// The size of all waiting records.
+/// The size at which a lane is full.
+const LANE_BYTES_MAX: usize = 8 << 20;
+/// The size of all waiting records above which a lane of reads has room for one batch only.
 const BYTES_MAX: usize = 16 << 20;
-/// The size of the waiting records above which those of reads are refused.
-const READS_BYTES_MAX: usize = 8 << 20;
-/// The size of a batch. The state machine deletes at least as much with each command.
+/// The size at which a batch is full. The state machine deletes at least as much with each command.
 const BATCH_BYTES_MAX: usize = 256 << 10;
 /// The size of a record without its texts and customers, and of one customer.
 const RECORD_BYTES: usize = 96;
@@ -51,7 +54,8 @@ pub(crate) struct AuditBuffer {
 
 #[derive(Default)]
 struct Queue {
-    waiting: VecDeque<Waiting>,
+    /// The lanes with waiting records. The first has the next turn.
+    lanes: VecDeque<Lane>,
     /// The size of the waiting records.
     bytes: usize,
     /// The number of records that are not written, with those in flight.
@@ -60,6 +64,52 @@ struct Queue {
     is_urgent: bool,
     /// The reason of the last failure. None after a success.
     failure: Option<Reason>,
+}
+
+/// The waiting records of one class in one workspace.
+struct Lane {
+    id: (WorkspaceId, AuditClass),
+    waiting: VecDeque<Waiting>,
+    bytes: usize,
+}
+
+impl Queue {
+    fn has_room(&self, workspace: WorkspaceId, class: AuditClass) -> bool {
+        let lane = self.lanes.iter().find(|lane| lane.id == (workspace, class));
+        let is_crowded = class != AuditClass::Changes && self.bytes >= BYTES_MAX;
+        let bytes_max = if is_crowded { BATCH_BYTES_MAX } else { LANE_BYTES_MAX };
+        lane.is_none_or(|lane| lane.bytes < bytes_max)
+    }
+
+    /// Adds a record to its lane. True if the writer must be woken.
+    fn push(&mut self, record: AuditRecord, is_required: bool, answer: Option<Answer>) -> bool {
+        let (id, bytes) = ((record.workspace, record.class), size(&record));
+        let was_empty = self.lanes.is_empty();
+        self.bytes += bytes;
+        self.unwritten += 1;
+        self.is_urgent |= answer.is_some() || self.bytes >= BATCH_BYTES_MAX;
+        let waiting = Waiting { record, bytes, is_required, answer };
+        match self.lanes.iter_mut().find(|lane| lane.id == id) {
+            Some(lane) => {
+                lane.bytes += bytes;
+                lane.waiting.push_back(waiting);
+            }
+            None => self.lanes.push_back(Lane { id, waiting: VecDeque::from([waiting]), bytes }),
+        }
+        was_empty || self.is_urgent
+    }
+
+    /// Takes the next record of the lane whose turn it is.
+    fn pop(&mut self) -> Option<Waiting> {
+        let mut lane = self.lanes.pop_front()?;
+        let next = lane.waiting.pop_front()?;
+        lane.bytes -= next.bytes;
+        self.bytes -= next.bytes;
+        if !lane.waiting.is_empty() {
+            self.lanes.push_back(lane);
+        }
+        Some(next)
+    }
 }
 
 /// A record, with the request that waits for it.
@@ -72,9 +122,30 @@ pub(crate) struct Waiting {
 }
 
 impl AuditBuffer {
-    /// Adds a record that no request waits for. False if the buffer is full.
+    /// Adds a record that no request waits for. False if its lane is full.
     pub(crate) fn add(&self, record: AuditRecord) -> bool {
         self.push(record, false, None).is_ok()
+    }
+
+    /// Adds sums, also to full lanes. Their size has its own limit.
+    pub(crate) fn add_sums(&self, records: Vec<AuditRecord>) {
+        for record in records {
+            if self.queue.lock().push(record, false, None) {
+                self.filled.notify_one();
+            }
+        }
+    }
+
+    /// Waits until a lane has room, or until a write fails, after which waiting is in vain.
+    pub(crate) async fn room(&self, workspace: WorkspaceId, class: AuditClass) {
+        loop {
+            // It is notified from its creation on.
+            let emptied = self.emptied.notified();
+            if self.check().is_err() || self.queue.lock().has_room(workspace, class) {
+                return;
+            }
+            emptied.await;
+        }
     }
 
     /// Adds a record, and waits until it is written. If it is required, the request must fail with
@@ -104,22 +175,11 @@ impl AuditBuffer {
         is_required: bool,
         answer: Option<Answer>,
     ) -> Result<(), Reason> {
-        let bytes = size(&record);
-        let bytes_max = match record.class {
-            AuditClass::Rare => BYTES_MAX,
-            AuditClass::Frequent => READS_BYTES_MAX,
-        };
-        let is_awaited = answer.is_some();
         let mut queue = self.queue.lock();
-        if queue.bytes + bytes > bytes_max {
-            return Err(format!("the waiting records exceed the limit of {bytes_max} bytes").into());
+        if !queue.has_room(record.workspace, record.class) {
+            return Err("too many records wait for the registry".into());
         }
-        let was_empty = queue.waiting.is_empty();
-        queue.bytes += bytes;
-        queue.unwritten += 1;
-        queue.is_urgent |= is_awaited || queue.bytes >= BATCH_BYTES_MAX;
-        queue.waiting.push_back(Waiting { record, bytes, is_required, answer });
-        let is_due = was_empty || queue.is_urgent;
+        let is_due = queue.push(record, is_required, answer);
         drop(queue);
         if is_due {
             self.filled.notify_one();
@@ -129,7 +189,7 @@ impl AuditBuffer {
 
     /// Waits until the next batch is due.
     pub(crate) async fn due(&self) {
-        while self.queue.lock().waiting.is_empty() {
+        while self.queue.lock().lanes.is_empty() {
             self.filled.notified().await;
         }
         let urgent = async {
@@ -145,14 +205,14 @@ impl AuditBuffer {
     pub(crate) fn take(&self) -> Vec<Waiting> {
         let mut queue = self.queue.lock();
         let (mut batch, mut bytes) = (Vec::new(), 0);
-        while let Some(next) = queue.waiting.front()
-            && (batch.is_empty() || bytes + next.bytes <= BATCH_BYTES_MAX)
+        while bytes < BATCH_BYTES_MAX
+            && let Some(next) = queue.pop()
         {
             bytes += next.bytes;
-            batch.extend(queue.waiting.pop_front());
+            batch.push(next);
         }
-        queue.bytes -= bytes;
-        queue.is_urgent = queue.waiting.iter().any(|waiting| waiting.answer.is_some());
+        // A rest has already waited for one batch.
+        queue.is_urgent = !queue.lanes.is_empty();
         batch
     }
 
@@ -176,7 +236,8 @@ impl AuditBuffer {
         let reason: Reason = reason.into();
         let mut queue = self.queue.lock();
         queue.failure = Some(Arc::clone(&reason));
-        for waiting in batch.iter_mut().chain(&mut queue.waiting) {
+        let queued = queue.lanes.iter_mut().flat_map(|lane| &mut lane.waiting);
+        for waiting in batch.iter_mut().chain(queued) {
             if let Some(answer) = waiting.answer.take() {
                 if waiting.is_required {
                     let outcome = ErrorCode::AuditUnavailable.as_str().to_owned();
@@ -206,52 +267,54 @@ impl AuditBuffer {
 }
 
 /// The approximate size of a record.
-fn size(record: &AuditRecord) -> usize {
+pub(crate) fn size(record: &AuditRecord) -> usize {
     let row = &record.row;
     let texts = row.source.len() + row.object.len() + row.reason.len();
-    RECORD_BYTES + texts + row.customers.len() * CUSTOMER_BYTES
+    let shown: usize = row.shown.iter().map(ShownProfile::bytes).sum();
+    RECORD_BYTES + texts + row.customers.len() * CUSTOMER_BYTES + shown
 }
 
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use std::collections::BTreeSet;
-
-    use acquaint_profile::{Timestamp, WorkspaceId};
+    use acquaint_profile::Timestamp;
     use acquaint_storage::row::AuditRow;
 
     use super::*;
 
     fn of(class: AuditClass, reason: &str) -> AuditRecord {
         let row = AuditRow {
-            index: 0,
             source: "agent".to_owned(),
             action: "read_profile".to_owned(),
-            object: String::new(),
-            customers: BTreeSet::new(),
             reason: reason.to_owned(),
             outcome: Some("ok".to_owned()),
+            ..AuditRow::default()
         };
         AuditRecord { workspace: WorkspaceId(1), class, time: Timestamp(0), id: 0, row }
     }
 
     #[test]
-    fn a_flood_of_reads_leaves_room_for_changes() {
+    fn a_flood_of_reads_neither_displaces_nor_delays_other_records() {
         let buffer = AuditBuffer::default();
         let long = "x".repeat(1_000);
         let mut added = 0;
-        while buffer.add(of(AuditClass::Frequent, &long)) {
+        while buffer.add(of(AuditClass::Lookups, &long)) {
             added += 1;
         }
         assert!((7_000..9_000).contains(&added), "{added}");
-        assert!(buffer.add(of(AuditClass::Rare, &long)));
+        assert!(buffer.add(of(AuditClass::Changes, &long)));
+        assert!(
+            buffer.add(AuditRecord { workspace: WorkspaceId(2), ..of(AuditClass::Lookups, "") })
+        );
         let batch = buffer.take();
+        assert!(batch.iter().any(|one| one.record.class == AuditClass::Changes));
+        assert!(batch.iter().any(|one| one.record.workspace == WorkspaceId(2)));
         assert!((200..300).contains(&batch.len()), "{}", batch.len());
-        assert_eq!(buffer.unwritten(), added + 1);
+        assert_eq!(buffer.unwritten(), added + 2);
         buffer.succeeded(batch);
         assert!(buffer.unwritten() < added);
-        assert!(buffer.add(of(AuditClass::Frequent, &long)));
+        assert!(buffer.add(of(AuditClass::Lookups, &long)));
     }
 
     #[tokio::test]
@@ -259,7 +322,7 @@ mod tests {
         let buffer = Arc::new(AuditBuffer::default());
         let write = |is_required| {
             let buffer = Arc::clone(&buffer);
-            let record = of(AuditClass::Rare, "ticket 7");
+            let record = of(AuditClass::Changes, "ticket 7");
             tokio::spawn(async move { buffer.write(record, is_required).await })
         };
         let requests = [write(true), write(false)];

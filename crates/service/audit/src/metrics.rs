@@ -9,6 +9,8 @@ pub(crate) struct Metrics {
     pub(crate) records: IntCounter,
     /// Records of reads that were not written.
     pub(crate) dropped: IntCounter,
+    /// Reads that share a record with equal ones.
+    pub(crate) repeats: IntCounter,
     /// Records that wait for the registry.
     pub(crate) waiting: IntGauge,
 }
@@ -28,6 +30,13 @@ impl Metrics {
                 IntCounter::new(
                     "acquaint_audit_dropped_total",
                     "Records of reads that are missing in the audit log, because too many waited for the registry, or the disk is nearly full.",
+                )?,
+            )?,
+            repeats: registered(
+                registry,
+                IntCounter::new(
+                    "acquaint_audit_repeats_total",
+                    "Reads that the audit log counts in one record with equal ones.",
                 )?,
             )?,
             waiting: registered(

@@ -1,7 +1,7 @@
 //! Writes audit records to the registry, and deletes expired ones.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use acquaint_consensus::{Group, TokioRuntime};
 use acquaint_error::Error;
@@ -15,6 +15,8 @@ use crate::buffer::{AuditBuffer, Waiting};
 
 /// The longest time of one attempt. It covers the election of a leader.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The pause between two searches for sums that are due.
+const SUMS_INTERVAL: Duration = Duration::from_secs(10);
 /// The pause between two searches for expired records.
 const PRUNE_INTERVAL: Duration = Duration::from_secs(600);
 
@@ -24,13 +26,15 @@ pub struct AuditWriter {
     buffer: Arc<AuditBuffer>,
     /// The records in flight.
     batch: Vec<Waiting>,
+    /// The time of the last search for sums.
+    summed: Instant,
 }
 
 impl AuditWriter {
     /// Creates the worker.
     pub fn new(audit: &Arc<Audit>) -> Self {
         let buffer = Arc::clone(&audit.buffer);
-        Self { audit: Arc::downgrade(audit), buffer, batch: Vec::new() }
+        Self { audit: Arc::downgrade(audit), buffer, batch: Vec::new(), summed: Instant::now() }
     }
 }
 
@@ -43,6 +47,10 @@ impl Worker for AuditWriter {
         let Some(audit) = self.audit.upgrade() else {
             return Ok(Progress::Finished);
         };
+        if self.summed.elapsed() >= SUMS_INTERVAL {
+            self.summed = Instant::now();
+            audit.release_sums(false);
+        }
         if self.batch.is_empty() {
             self.batch = self.buffer.take();
         }
@@ -58,7 +66,13 @@ impl Worker for AuditWriter {
     }
 
     async fn wait(&mut self) {
-        self.buffer.due().await;
+        // A sum begins only after records of the same read, which have woken this worker.
+        let has_sums = self.audit.upgrade().is_some_and(|audit| !audit.sums.lock().is_empty());
+        if has_sums {
+            let _ = tokio::time::timeout(SUMS_INTERVAL, self.buffer.due()).await;
+        } else {
+            self.buffer.due().await;
+        }
     }
 }
 
@@ -135,9 +149,11 @@ impl Audit {
         let mut were_any = false;
         for workspace in self.local.workspaces().all() {
             let workspace = workspace.id;
-            if has_expired(workspace, AuditClass::Rare)?
-                || has_expired(workspace, AuditClass::Frequent)?
-            {
+            let mut is_due = false;
+            for class in AuditClass::ALL {
+                is_due |= has_expired(workspace, class)?;
+            }
+            if is_due {
                 were_any = true;
                 self.local.register(RegistryCommand::PruneAudit { workspace, limits }).await?;
             }

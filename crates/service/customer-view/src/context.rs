@@ -87,7 +87,7 @@ pub struct ReadContext<'a> {
     /// Whether errors may name the profiles that share an identifier.
     names_sharers: bool,
     /// The customers in the audit record of the read, if there is one.
-    trail: Option<Trail>,
+    pub(crate) trail: Option<Trail>,
     /// The maximum size of the rows of one fold, or of one page of a timeline. What exceeds it is
     /// left out and marked. It does not depend on the budget, so equal data gives equal responses.
     pub part_bytes_max: usize,
@@ -162,29 +162,6 @@ impl<'a> ReadContext<'a> {
     pub fn naming_sharers(mut self, names: bool) -> Self {
         self.names_sharers = names && self.disclosure.shows_links();
         self
-    }
-
-    /// Notes the customers of the read for its audit record.
-    pub(crate) fn with_trail(mut self, trail: Option<Trail>) -> Self {
-        self.trail = trail;
-        self
-    }
-
-    /// Notes a customer whose profile is known: the key in the request, and the profile id in the
-    /// answer.
-    pub fn note(&self, key: &ProfileKey, id: IdentifierId) {
-        Trace::current().count_profile(|| profile_id(id));
-        if let Some(trail) = &self.trail {
-            trail.note(self.workspace, key, id);
-        }
-    }
-
-    /// Notes a profile id in the answer, and returns it.
-    pub fn noted(&self, id: IdentifierId) -> IdentifierId {
-        if let Some(trail) = &self.trail {
-            trail.note_profile(id);
-        }
-        id
     }
 
     /// Begins the footprint of a response with the rows of the serving rules, which every response
@@ -297,10 +274,11 @@ impl<'a> ReadContext<'a> {
         if !self.disclosure.follows_claims() {
             return Ok(self.profile_of(key)?.0);
         }
-        self.profile_with_claims(key)
+        self.profile_with_claims(key).inspect(|view| self.note_shown(view))
     }
 
-    /// The whole profile of a key, whatever the caller may reach through it.
+    /// The whole profile of a key, whatever the caller may reach through it. The audit record
+    /// names it, but does not count it as shown.
     pub fn profile_with_claims(&self, key: &ProfileKey) -> Result<ProfileView, Error> {
         let vertex = self.vertex(key)?;
         self.whole_profile(key, vertex, self.resolve(|resolver| resolver.lookup(vertex))?)
@@ -309,12 +287,13 @@ impl<'a> ReadContext<'a> {
     /// The same, with the link of the key.
     pub fn profile_of(&self, key: &ProfileKey) -> Result<(ProfileView, Linked), Error> {
         let vertex = self.vertex(key)?;
-        match self.resolve(|resolver| resolver.lookup(vertex))? {
+        let reached = match self.resolve(|resolver| resolver.lookup(vertex))? {
             Lookup::Shared { profile, .. } if self.shows_shared(vertex)? => {
                 self.shared_alone(vertex, profile)
             }
             found => self.reached(vertex, self.whole_profile(key, vertex, found)?),
-        }
+        };
+        reached.inspect(|(view, _)| self.note_shown(view))
     }
 
     /// The profile that the resolver has found for a key, with all claims.
@@ -335,7 +314,7 @@ impl<'a> ReadContext<'a> {
                 if self.disclosure.is_confined() {
                     self.check_proof(vertex, &profile)?;
                 }
-                let id = self.noted(profile.canonical);
+                let id = self.named(profile.canonical);
                 Trace::current().count_profile(|| profile_id(id));
                 Ok(profile)
             }

@@ -16,6 +16,7 @@
 //! - A read ends when its caller has gone, and names its action in the audit log ([`Reads`]).
 
 mod addressee;
+mod audited;
 mod contact;
 mod context;
 mod dependencies;

@@ -214,12 +214,14 @@ impl Segments {
         let experience = Arc::clone(self.local.workspace(caller.workspace)?.experience());
         let own = segment.as_ref().and_then(|name| experience.row.segments.get(name));
         let revision = own.map_or(0, |own| own.revision).max(experience.row.configured);
+        // An unknown name is any text of the caller, which the audit log must not have.
+        let operation = action.on(segment.as_deref().filter(|_| own.is_some()).unwrap_or_default());
         let is_rereading = self.local.replica().is_rereading(caller.workspace)?;
         let position = self.catch_up(caller.workspace, Some(revision)).await?;
         let position = position.filter(|_| !is_rereading);
         let (store, at) = (self.result_store()?, self.now());
         let passes = Some(self.gauges.passes.clone());
-        let read = self.reads.read(caller, action, move |context| {
+        let read = self.reads.read(caller, operation, move |context| {
             read(Population {
                 position,
                 passes,

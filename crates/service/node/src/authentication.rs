@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use acquaint_access::{Caller, ISSUED_PREFIX, Scope, now};
+use acquaint_api::audit::Surface;
 use acquaint_identity::Trust;
 use acquaint_profile::Interaction;
 use acquaint_storage::KeyDigest;
@@ -61,6 +62,7 @@ impl Node {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: String::new(),
+            surface: Surface::Api,
             confinement: None,
             proof: None,
         })
@@ -81,6 +83,7 @@ impl Node {
             purposes: Arc::new(oauth.purposes.clone()),
             messages_per_second: 0,
             reason: String::new(),
+            surface: if grant.is_of_program { Surface::Api } else { Surface::Oauth },
             confinement: None,
             proof: None,
         })

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Confinement, Disclosure, Scope, Workspace, now};
+use acquaint_api::audit::Surface;
 use acquaint_api::keys::customer_tokens::{
     CUSTOMER_TOKEN_PREFIX, CUSTOMER_TOKEN_SECONDS_DEFAULT, CUSTOMER_TOKEN_SECONDS_MAX,
     CustomerTokenBody, CustomerTokenRequest,
@@ -209,6 +210,7 @@ impl Grant {
             Confinement { token_id: token_id(nonce), key: profile_key(&self.customer)? };
         Ok(Caller {
             scopes: Arc::new(self.scopes().collect()),
+            surface: Surface::CustomerToken,
             confinement: Some(Arc::new(confinement)),
             proof: None,
             ..parent.for_purpose(self.purpose.as_deref())?

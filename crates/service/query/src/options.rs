@@ -243,8 +243,7 @@ impl TryFrom<&AuditQuery> for AuditFilters {
 
     fn try_from(query: &AuditQuery) -> Result<Self, Error> {
         let action = |name: &String| {
-            let action = Action::ALL.iter().find(|action| action.as_str() == name);
-            action.copied().ok_or_else(|| {
+            Action::named(name).ok_or_else(|| {
                 let known: Vec<&str> = Action::ALL.iter().map(|action| action.as_str()).collect();
                 let message =
                     format!("unknown action `{name}`: expected one of {}", known.join(", "));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
+use acquaint_api::audit::Surface;
 use acquaint_api::profiles::{
     ExplanationBody, GraphBody, IdentifiersBody, ProfileBody, Section, TimelinePage,
 };
@@ -132,6 +133,7 @@ impl Query {
         let reader = Caller {
             scopes: Arc::new(BTreeSet::from([Scope::ProfilesRead])),
             purposes: Arc::default(),
+            surface: Surface::Page,
             ..caller.clone()
         };
         let namespace = "user_id".to_owned();
@@ -152,18 +154,21 @@ impl Query {
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
         let last = kept.last(kept.question(workspace, &disclosure, key, options).in_form(form));
-        if let Some(answer) = last.filter(|last| last.is_current(self.local.store()))
-            && let Some(rendered) = answer.rendered()
+        let current = last.filter(|last| last.is_current(self.local.store()));
+        // A record needs the parts of the profile, so its read takes the entry within a view.
+        if trail.is_none()
+            && let Some(rendered) = current.as_ref().and_then(|answer| answer.rendered())
         {
-            if let Some(trail) = trail {
-                trail.note(workspace, key, answer.id);
-                answer.other_members().iter().for_each(|member| trail.note_profile(*member));
-            }
             self.metrics.answer_cache_hits.inc();
             return Ok(rendered);
         }
-        self.metrics.answer_cache_misses.inc();
-        let read = |context: &ReadContext<'_>| lookup::in_form(context, kept, key, options, form);
+        let is_hit = trail.is_some() && current.is_some();
+        let find = if is_hit { lookup::cached_or_new } else { lookup::in_form };
+        match is_hit {
+            true => self.metrics.answer_cache_hits.inc(),
+            false => self.metrics.answer_cache_misses.inc(),
+        }
+        let read = |context: &ReadContext<'_>| find(context, kept, key, options, form);
         if let Some(rendered) =
             self.reads.read_inline(caller, workspace, disclosure, &trail, read)?
         {
@@ -172,9 +177,8 @@ impl Query {
         let key = key.clone();
         let options = options.clone();
         let query = Arc::clone(self);
-        let read = move |context: &ReadContext<'_>| {
-            lookup::in_form(context, query.answers(), &key, &options, form)
-        };
+        let read =
+            move |context: &ReadContext<'_>| find(context, query.answers(), &key, &options, form);
         self.reads.read_in_pool(caller, trail, read).await
     }
 

@@ -27,6 +27,7 @@ impl Reports {
         ExportTimes { stall_max: EXPORT_STALL_MAX, duration_max }
     }
 
+    /// Records an export, and sends it.
     pub(crate) async fn stream(
         &self,
         caller: &Caller,
@@ -35,9 +36,22 @@ impl Reports {
         write: impl FnOnce(ReadContext<'_>, Chunks<'_>) -> Result<(), Error> + Send + 'static,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
-        let disclosure = Disclosure::to(caller, &workspace)?;
+        // A caller who may read nothing gets no record of an export.
+        Disclosure::to(caller, &workspace)?;
         // Its record is written before the first line.
         self.audit.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
+        self.stream_recorded(caller, times, write).await
+    }
+
+    /// Sends an export that has its record.
+    pub(crate) async fn stream_recorded(
+        &self,
+        caller: &Caller,
+        times: ExportTimes,
+        write: impl FnOnce(ReadContext<'_>, Chunks<'_>) -> Result<(), Error> + Send + 'static,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
         let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
         let last = sender.clone();
         let (begin, begun) = oneshot::channel();

@@ -100,11 +100,12 @@ pub struct WorkspaceConfig {
     pub audit: AuditReadsConfig,
 }
 
-/// The reads of a workspace that the audit log has. It always has all changes and exports.
+/// The further reads of a workspace that the audit log has. It always has exports, lists, reads with
+/// a reason, and those of people and agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct AuditReadsConfig {
-    /// The share of the recorded reads, from 0 to 1.
+    /// The recorded share of the other reads, from 0 to 1.
     #[serde(deserialize_with = "share")]
     pub reads: f64,
     /// Whether every read is recorded, and refused if its record is not durable in time.
@@ -112,7 +113,12 @@ pub struct AuditReadsConfig {
 }
 
 impl AuditReadsConfig {
-    /// Whether any read is recorded.
+    /// Whether every read is recorded.
+    pub fn records_all(&self) -> bool {
+        self.fail_closed || self.reads >= 1.0
+    }
+
+    /// Whether any further read is recorded.
     pub fn records_reads(&self) -> bool {
         self.fail_closed || self.reads > 0.0
     }

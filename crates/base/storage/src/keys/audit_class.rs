@@ -4,42 +4,45 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The audit records of a workspace that share a limit of their size. So the record of a change is
-/// never deleted to make room for those of lookups.
+/// The audit records of a workspace that share a limit of their size. A flood of one class therefore
+/// deletes no record of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum AuditClass {
-    /// Changes, exports, and reads of the audit log itself. All of them are recorded.
-    Rare,
-    /// All other reads. A part of them is recorded.
-    Frequent,
+    /// Changes.
+    Changes,
+    /// All reads that have no other class, such as lookups in the console.
+    Lookups,
+    /// Reads of many customers, such as the members of a segment.
+    Lists,
+    /// Reads by customers of their own data.
+    Customers,
+    /// Exports, and other reads that are always recorded.
+    Exports,
 }
 
 impl AuditClass {
-    /// Both classes.
-    pub const ALL: [Self; 2] = [Self::Rare, Self::Frequent];
+    /// All classes, in the order of their bytes.
+    pub const ALL: [Self; 5] =
+        [Self::Changes, Self::Lookups, Self::Lists, Self::Customers, Self::Exports];
 
     /// The byte in keys.
     pub(super) fn byte(self) -> u8 {
-        match self {
-            Self::Rare => 0,
-            Self::Frequent => 1,
-        }
+        self as u8
     }
 
     pub(super) fn from_byte(byte: u8) -> Result<Self, &'static str> {
-        match byte {
-            0 => Ok(Self::Rare),
-            1 => Ok(Self::Frequent),
-            _ => Err("unknown class of audit records"),
-        }
+        Self::ALL.get(usize::from(byte)).copied().ok_or("unknown class of audit records")
     }
 }
 
 impl fmt::Display for AuditClass {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Rare => "rare",
-            Self::Frequent => "frequent",
+            Self::Changes => "changes",
+            Self::Lookups => "lookups",
+            Self::Lists => "lists",
+            Self::Customers => "customers",
+            Self::Exports => "exports",
         })
     }
 }

@@ -26,7 +26,9 @@ pub use anchors::{
     FeedPosition, InteractionRow, OutboxRow, RollupRow, SeenRow, StoredBytesRow,
     StrandInteractionRow, StrandRow,
 };
-pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
+pub use audit::{
+    ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow, Repeats, ShownPart, ShownProfile,
+};
 pub use backup::BackupRow;
 pub use causes::{CauseList, Causes};
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};

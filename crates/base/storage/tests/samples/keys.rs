@@ -102,7 +102,7 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
         ("feed-mark", Key::FeedMark { time: TIME }),
         (
             "audit-record",
-            Key::AuditRecord { workspace, class: AuditClass::Rare, time: TIME, id: index },
+            Key::AuditRecord { workspace, class: AuditClass::Changes, time: TIME, id: index },
         ),
         (
             "audited-customer",
@@ -111,10 +111,10 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
                 customer: anchor,
                 time: TIME,
                 id: index,
-                class: AuditClass::Frequent,
+                class: AuditClass::Lookups,
             },
         ),
-        ("audit-extent", Key::AuditExtent { workspace, class: AuditClass::Frequent }),
+        ("audit-extent", Key::AuditExtent { workspace, class: AuditClass::Lookups }),
         ("webhook", Key::Webhook { workspace, id: index }),
         ("delivery", Key::Delivery { workspace, webhook: index }),
         ("attempts", Key::Attempts { workspace, webhook: index }),

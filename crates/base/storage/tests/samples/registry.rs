@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity as identity;
-use acquaint_profile::{IdentifierId, IdentitySecret, Namespaces, Timestamp, WorkspaceId};
+use acquaint_profile::{
+    Day, IdentifierId, IdentitySecret, Namespaces, StrandId, Timestamp, WorkspaceId,
+};
 use acquaint_storage::command::*;
 use acquaint_storage::row::*;
 use acquaint_storage::{AuditClass, GroupId, KeyDigest, SlotMap};
@@ -21,7 +23,8 @@ pub(crate) fn add_to(frozen: &mut Frozen) {
     frozen.add([("quotas", quotas())]);
     frozen.add([("audit", audit_row())]);
     frozen.add([("index", AuditedCustomerRow)]);
-    frozen.add([("extent", AuditExtentRow { bytes: 300, oldest: TIME })]);
+    frozen
+        .add([("extent", AuditExtentRow { bytes: 300, oldest: TIME, complete_since: Some(TIME) })]);
     let key = ConfiguredKey {
         workspace: WORKSPACE,
         id: "agent".to_owned(),
@@ -95,14 +98,28 @@ fn quotas() -> QuotasRow {
 }
 
 fn audit_row() -> AuditRow {
+    let part = ShownPart {
+        anchor: IdentifierId([0xA4; 16]),
+        strand: Some(StrandId([0xA5; 16])),
+        days: Some(vec![(Day(300), Day(301))]),
+    };
+    let shown = ShownProfile {
+        profile: IdentifierId([0xA2; 16]),
+        keys: BTreeSet::from([IdentifierId([0xA3; 16])]),
+        parts: BTreeSet::from([part]),
+    };
     AuditRow {
         index: 300,
         source: "agent".to_owned(),
+        surface: "console".to_owned(),
         action: "undo_fact".to_owned(),
         object: "0a1b".to_owned(),
         customers: BTreeSet::from([IdentifierId([0xA1; 16]), ALL_CUSTOMERS]),
+        shown: vec![shown],
+        is_incomplete: true,
         reason: "ticket 4711".to_owned(),
         outcome: Some("ok".to_owned()),
+        repeats: Some(Repeats { count: 300, since: TIME }),
     }
 }
 
@@ -241,7 +258,7 @@ fn commands() -> Vec<(&'static str, RegistryCommand)> {
             RegistryCommand::RecordAudit {
                 records: vec![AuditRecord {
                     workspace: WorkspaceId(7),
-                    class: AuditClass::Rare,
+                    class: AuditClass::Changes,
                     time: TIME,
                     id: 300,
                     row: AuditRow { outcome: None, ..audit_row() },

@@ -244,7 +244,7 @@ fn add_lifecycle(frozen: &mut Frozen) {
     ]);
     let traces = vec![
         Trace::Samples(TIME),
-        Trace::AuditReason(AuditClass::Rare, TIME, 300),
+        Trace::AuditReason(AuditClass::Changes, TIME, 300),
         Trace::Standings(ID),
         Trace::Transitions(301, [ID].into()),
         Trace::WebhookMessage { webhook: 302, number: Some(1), id: "m".into(), body: "{}".into() },

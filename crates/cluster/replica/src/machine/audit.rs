@@ -18,15 +18,11 @@ use acquaint_storage::command::{AuditLimits, AuditRecord, RegistryOutcome};
 use acquaint_storage::row::{AuditExtentRow, AuditRow, AuditedCustomerRow};
 use acquaint_storage::{AuditClass, Batch, Error, Key, KeyRange, Order, Read, codec};
 
-/// Records that one command deletes, at most. So many of the smallest records are larger than those
-/// that a command can add.
-const PRUNED_MAX: usize = 6_000;
+/// The bytes after which a command deletes no further record. They are more than it can add.
+const PRUNED_BYTES_MAX: u64 = 1 << 20;
 
-/// Records in one read.
-const PAGE_ROWS: usize = 256;
-
-/// The size of an index entry.
-const INDEX_ENTRY_BYTES: usize = 42;
+/// Records in one read. That of a long list is large.
+const PAGE_ROWS: usize = 32;
 
 /// Adds records, and deletes the oldest ones beyond the limits.
 pub(super) fn record(
@@ -83,9 +79,9 @@ fn close(
     limits: &AuditLimits,
     batch: &mut Batch<'_>,
 ) -> Result<RegistryOutcome, Error> {
-    let mut left = PRUNED_MAX;
+    let mut left = PRUNED_BYTES_MAX;
     for mut log in logs {
-        left -= log.prune(limits, left, batch)?;
+        left = left.saturating_sub(log.prune(limits, left, batch)?);
         batch.put(&Key::AuditExtent { workspace: log.workspace, class: log.class }, &log.extent);
     }
     Ok(RegistryOutcome::Done)
@@ -109,7 +105,7 @@ struct ClassLog {
 
 impl ClassLog {
     fn open(workspace: WorkspaceId, class: AuditClass, batch: &Batch<'_>) -> Result<Self, Error> {
-        let extent = extent(batch, workspace, class)?.unwrap_or(EMPTY);
+        let extent = extent(batch, workspace, class)?.unwrap_or(AuditExtentRow::EMPTY);
         Ok(Self { workspace, class, extent })
     }
 
@@ -134,16 +130,17 @@ impl ClassLog {
             self.delete(time, id, &known, bytes, batch);
         }
         let row = AuditRow { index: at.index, ..row };
-        for customer in &row.customers {
+        let indexed = row.indexed();
+        for customer in &indexed {
             batch.put(&self.index_key(*customer, time, id), &AuditedCustomerRow);
         }
-        let bytes = batch.put_measured(&key, &row) + row.customers.len() * INDEX_ENTRY_BYTES;
+        let bytes = batch.put_measured(&key, &row) + indexed.len() * AuditRow::INDEX_ENTRY_BYTES;
         self.extent.bytes = self.extent.bytes.saturating_add(bytes as u64);
         self.extent.oldest = self.extent.oldest.min(time);
         Ok(())
     }
 
-    /// Deletes a record, whose row has `value_bytes`.
+    /// Deletes a record, whose row has `value_bytes`. Returns its size.
     fn delete(
         &mut self,
         time: Timestamp,
@@ -151,52 +148,54 @@ impl ClassLog {
         row: &AuditRow,
         value_bytes: usize,
         batch: &mut Batch<'_>,
-    ) {
+    ) -> u64 {
         let key = self.key(time, id);
-        for customer in &row.customers {
+        let indexed = row.indexed();
+        for customer in &indexed {
             batch.delete(&self.index_key(*customer, time, id));
         }
-        let index_bytes = row.customers.len() * INDEX_ENTRY_BYTES;
-        let bytes = key.encode().len() + value_bytes + index_bytes;
-        self.extent.bytes = self.extent.bytes.saturating_sub(bytes as u64);
+        let index_bytes = indexed.len() * AuditRow::INDEX_ENTRY_BYTES;
+        let bytes = (key.encode().len() + value_bytes + index_bytes) as u64;
+        self.extent.bytes = self.extent.bytes.saturating_sub(bytes);
         batch.delete(&key);
+        bytes
     }
 
     fn exceeds(&self, limits: &AuditLimits) -> bool {
         self.extent.bytes > limits.bytes_max || self.extent.oldest < limits.since
     }
 
-    /// Deletes the oldest records beyond the limits, at most `max`. Returns their number.
+    /// Deletes the oldest records beyond the limits, until `bytes_max` is reached. Returns their
+    /// size.
     fn prune(
         &mut self,
         limits: &AuditLimits,
-        max: usize,
+        bytes_max: u64,
         batch: &mut Batch<'_>,
-    ) -> Result<usize, Error> {
+    ) -> Result<u64, Error> {
         let mut pruned = 0;
-        while pruned < max && self.exceeds(limits) {
+        while pruned < bytes_max && self.exceeds(limits) {
             let range = KeyRange::audit_records(self.workspace, self.class)
                 .starting_at(&self.key(self.extent.oldest, 0));
             let rows = batch.scan_bytes(&range, Order::Ascending, PAGE_ROWS)?;
             if rows.is_empty() {
-                self.extent = EMPTY;
+                let complete_since = self.extent.complete_since;
+                self.extent = AuditExtentRow { complete_since, ..AuditExtentRow::EMPTY };
             }
             for (key, value) in rows {
                 let Key::AuditRecord { time, id, .. } = Key::decode(&key)? else { continue };
                 self.extent.oldest = time;
-                if pruned == max || !self.exceeds(limits) {
+                if pruned >= bytes_max || !self.exceeds(limits) {
                     break;
                 }
-                self.delete(time, id, &codec::decode(&value)?, value.len(), batch);
-                pruned += 1;
+                pruned += self.delete(time, id, &codec::decode(&value)?, value.len(), batch);
+                let next = Timestamp(time.0.saturating_add(1));
+                self.extent.complete_since = self.extent.complete_since.max(Some(next));
             }
         }
         Ok(pruned)
     }
 }
-
-/// The extent of no records.
-const EMPTY: AuditExtentRow = AuditExtentRow { bytes: 0, oldest: Timestamp::MAX };
 
 #[cfg(test)]
 mod tests {
@@ -217,13 +216,11 @@ mod tests {
 
     fn of(class: AuditClass, time: i64, outcome: Option<&str>) -> AuditRecord {
         let row = AuditRow {
-            index: 0,
             source: "agent".to_owned(),
             action: "read_profile".to_owned(),
-            object: String::new(),
             customers: BTreeSet::from([ada()]),
-            reason: String::new(),
             outcome: outcome.map(str::to_owned),
+            ..AuditRow::default()
         };
         AuditRecord { workspace: SHOP, class, time: Timestamp(time), id: 7, row }
     }
@@ -268,30 +265,30 @@ mod tests {
     #[test]
     fn a_late_attempt_does_not_hide_the_outcome() {
         let (_directory, store) = open();
-        let attempt = || (vec![of(AuditClass::Rare, 10, None)], NO_LIMITS);
-        let done = (vec![of(AuditClass::Rare, 10, Some("ok"))], NO_LIMITS);
+        let attempt = || (vec![of(AuditClass::Changes, 10, None)], NO_LIMITS);
+        let done = (vec![of(AuditClass::Changes, 10, Some("ok"))], NO_LIMITS);
         apply(&store, &[attempt(), done.clone(), attempt(), done.clone()], 1);
         let key = Key::AuditRecord {
             workspace: SHOP,
-            class: AuditClass::Rare,
+            class: AuditClass::Changes,
             time: Timestamp(10),
             id: 7,
         };
         let row = store.view().get::<AuditRow>(&key).unwrap().unwrap();
         assert_eq!((row.outcome.as_deref(), row.index), (Some("ok"), 2));
-        assert_eq!(kept(&store, AuditClass::Rare), (vec![10], 1));
+        assert_eq!(kept(&store, AuditClass::Changes), (vec![10], 1));
 
         let (_other_directory, other) = open();
         apply(&other, &[done], 1);
-        assert_eq!(bytes(&store, AuditClass::Rare), bytes(&other, AuditClass::Rare));
+        assert_eq!(bytes(&store, AuditClass::Changes), bytes(&other, AuditClass::Changes));
     }
 
     #[test]
     fn the_oldest_give_way_and_reads_displace_no_change() {
         let (_directory, store) = open();
         let ok = Some("ok");
-        apply(&store, &[(vec![of(AuditClass::Frequent, 1, ok)], NO_LIMITS)], 1);
-        let one = bytes(&store, AuditClass::Frequent);
+        apply(&store, &[(vec![of(AuditClass::Lookups, 1, ok)], NO_LIMITS)], 1);
+        let one = bytes(&store, AuditClass::Lookups);
         let stored = {
             let (view, mut sum) = (store.view(), 0);
             for range in SlotMap::new(1).ranges(GroupId::Registry) {
@@ -305,21 +302,24 @@ mod tests {
         assert_eq!(one, stored as u64, "every byte is counted");
 
         let limits = AuditLimits { since: Timestamp(3), bytes_max: 3 * one };
-        let change = (vec![of(AuditClass::Rare, 4, ok)], limits);
-        let reads = (2..=9).map(|time| (vec![of(AuditClass::Frequent, time, ok)], limits));
+        let change = (vec![of(AuditClass::Changes, 4, ok)], limits);
+        let reads = (2..=9).map(|time| (vec![of(AuditClass::Lookups, time, ok)], limits));
         let commands: Vec<_> = std::iter::once(change).chain(reads).collect();
         apply(&store, &commands, 4);
-        assert_eq!(kept(&store, AuditClass::Frequent), (vec![7, 8, 9], 4));
-        assert_eq!(kept(&store, AuditClass::Rare).0, [4]);
-        assert_eq!(bytes(&store, AuditClass::Frequent), 3 * one);
+        assert_eq!(kept(&store, AuditClass::Lookups), (vec![7, 8, 9], 4));
+        assert_eq!(kept(&store, AuditClass::Changes).0, [4]);
+        assert_eq!(bytes(&store, AuditClass::Lookups), 3 * one);
+        let since = |class| extent(&store.view(), SHOP, class).unwrap().unwrap().complete_since;
+        assert_eq!(since(AuditClass::Lookups), Some(Timestamp(7)));
+        assert_eq!(since(AuditClass::Changes), None);
 
         // A record that arrives late is not forgotten before the others.
-        apply(&store, &[(vec![of(AuditClass::Frequent, 5, ok)], NO_LIMITS)], 1);
+        apply(&store, &[(vec![of(AuditClass::Lookups, 5, ok)], NO_LIMITS)], 1);
         let mut batch = store.batch(GroupId::Registry);
         prune(SHOP, &AuditLimits { since: Timestamp(8), ..NO_LIMITS }, &mut batch).unwrap();
         batch.commit().unwrap();
-        assert_eq!(kept(&store, AuditClass::Frequent), (vec![8, 9], 2));
-        assert_eq!(kept(&store, AuditClass::Rare).0, <[i64; 0]>::default());
+        assert_eq!(kept(&store, AuditClass::Lookups), (vec![8, 9], 2));
+        assert_eq!(kept(&store, AuditClass::Changes).0, <[i64; 0]>::default());
     }
 
     #[test]

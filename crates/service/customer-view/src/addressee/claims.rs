@@ -52,7 +52,7 @@ impl ReadContext<'_> {
             found.has_more |= claims.has_more;
             for (_, customer) in claims.customers {
                 if !self.is_separated(&row, &customer)? {
-                    found.ids.insert(self.noted(customer.canonical));
+                    found.ids.insert(self.named(customer.canonical));
                 }
             }
         }

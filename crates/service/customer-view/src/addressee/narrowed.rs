@@ -113,7 +113,7 @@ impl ReadContext<'_> {
         let claims = self.if_narrowed(view, |part| part.claims.clone());
         let claims = claims.filter(|_| self.disclosure.shows_links()).unwrap_or_default();
         for id in &claims.ids {
-            self.noted(*id);
+            self.named(*id);
         }
         claims
     }

@@ -87,7 +87,9 @@ impl ReadContext<'_> {
     /// The person whom subject access and erasure by a key cover, whatever the caller asks for. The
     /// errors are those of a lookup.
     pub fn subject(&self, key: &ProfileKey) -> Result<Reach, Error> {
-        self.subject_at(self.vertex(key)?, self.profile_with_claims(key)?)
+        let reach = self.subject_at(self.vertex(key)?, self.profile_with_claims(key)?)?;
+        self.note_shown(&reach.view);
+        Ok(reach)
     }
 
     /// The same for a member of a whole profile.

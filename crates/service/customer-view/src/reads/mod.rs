@@ -12,7 +12,7 @@ pub(crate) mod pool;
 
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
+use acquaint_access::{Caller, Disclosure, Operation, Scope, Trail, Workspace};
 use acquaint_audit::Audit;
 use acquaint_error::Error;
 use acquaint_priority::note_lookup;
@@ -88,35 +88,35 @@ impl Reads {
     pub async fn read<T: Send + 'static>(
         &self,
         caller: &Caller,
-        action: Action,
+        operation: impl Into<Operation>,
         read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        self.read_within(caller, action, self.local.config().read.bytes_max, read).await
+        self.read_within(caller, operation, self.local.config().read.bytes_max, read).await
     }
 
     /// The same within another budget.
     pub async fn read_within<T: Send + 'static>(
         &self,
         caller: &Caller,
-        action: Action,
+        operation: impl Into<Operation>,
         bytes_max: u64,
         read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        self.read_recorded(caller, action, bytes_max, any_read(read)).await?.take()
+        self.read_recorded(caller, operation.into(), bytes_max, any_read(read)).await?.take()
     }
 
-    /// Runs a read in the pool, and records it if it is sampled.
+    /// Runs a read in the pool, and records it if the audit log wants it.
     fn read_recorded<'a>(
         &'a self,
         caller: &'a Caller,
-        action: Action,
+        operation: Operation,
         bytes_max: u64,
         read: AnyRead,
     ) -> BoxFuture<'a, Result<AnyValue, Error>> {
         Box::pin(async move {
             let workspace = self.local.workspace(caller.workspace)?;
             let read = |trail| self.run_in_pool(caller, bytes_max, trail, read);
-            self.audit.recorded_read(caller, &workspace, action, read).await
+            self.audit.recorded_read(caller, &workspace, operation, read).await
         })
     }
 
@@ -185,12 +185,16 @@ fn any_read<T: Send + 'static>(
     Box::new(|context| read(context).map(AnyValue::new))
 }
 
-/// Passes the result of a read on. It counts its bytes in the trace, and reports damaged rows.
+/// Passes the result of a read on. It counts its bytes in the trace, reports damaged rows, and
+/// completes its trail.
 fn traced<T>(context: &ReadContext<'_>, result: Result<T, Error>) -> Result<T, Error> {
     if let (Err(error), Some(derived)) = (&result, context.derived) {
         derived.note(error);
     }
     Trace::current().count_bytes(context.view.spent());
+    if result.is_ok() {
+        context.complete_trail();
+    }
     result
 }
 

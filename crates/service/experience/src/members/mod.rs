@@ -246,19 +246,23 @@ impl Population<'_> {
     pub(crate) fn member(&self, id: IdentifierId) -> Result<Option<SegmentMemberBody>, Error> {
         let context = self.context;
         context.view.refund(context.view.spent());
-        let mut body = SegmentMemberBody { id: id_text(context.noted(id)), ..Default::default() };
+        let mut body = SegmentMemberBody { id: id_text(id), ..Default::default() };
         if let Some(segment) = &self.segment {
             let standings = standings_of(&context.view, context.workspace.id, id)?;
             body.since =
                 standings.segments.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
         }
-        let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
+        let Some(view) = context.customer(id)? else {
+            context.noted(id);
+            return Ok(Some(body));
+        };
         let mut folded = context.fold(&view)?;
         let needed = self.segment.as_ref().and_then(|row| row.purpose.as_ref());
         // The rows can be behind, and an opt-out holds at once.
         if self.is_audience && needed.is_some_and(|one| !folded.profile.has_granted(one, self.at)) {
             return Ok(None);
         }
+        context.note_shown(&view);
         let disclosed = context.disclosed_of(&view, &folded);
         let listed = context.listed(&view, &mut folded.profile)?;
         let shows =

@@ -157,6 +157,7 @@ impl Segments {
                 if !is_owed && !has_granted(context, profile, disclosure.consent())? {
                     continue;
                 }
+                context.noted(acquaint_identity::IdentifierId(customer.profile.0));
                 let id = format!("tr_{:x}_{number}_{place}", row.time.0);
                 anonymous.extend(transition.is_anonymous.then(|| id.clone()));
                 let (kind, cause) = kind_and_cause(transition);

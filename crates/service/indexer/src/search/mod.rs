@@ -9,12 +9,13 @@ use std::sync::atomic::AtomicBool;
 
 use acquaint_access::{Action, Caller, Disclosure, Trail, now};
 use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_api::{ErrorCode, Position, ProfileKey};
+use acquaint_api::{ErrorCode, Position};
 use acquaint_audit::Audit;
 use acquaint_customer_view::{ReadContext, Reads};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_profile::Zone;
+use acquaint_identity::IdentifierId;
+use acquaint_profile::{ProfileId, Zone};
 use acquaint_replica::{LocalReplica, ReadGuarantee};
 use acquaint_search::{IndexScrub, SearchIndex};
 use acquaint_storage::ScrubStep;
@@ -118,10 +119,11 @@ impl Search {
             let context = ReadContext::new(&search.local, &searched, disclosure, None)?;
             remove_erased(&search.local, &context, &mut found)?;
             remove_claims(&context, &mut found)?;
-            if let Some(trail) = trail {
-                let ids = found.customers.iter().map(|customer| customer.id.clone());
-                ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));
+            let context = context.with_trail(trail);
+            for id in found.customers.iter().filter_map(|one| one.id.parse::<ProfileId>().ok()) {
+                context.noted(IdentifierId(id.0.0));
             }
+            context.complete_trail();
             Ok(SearchBody { position, ..found })
         };
         let read = |trail| self.reads.pool().run(caller.workspace, move |_| find(trail));

@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Operation, Scope, now};
 use acquaint_api::ErrorCode;
+use acquaint_api::audit::Surface;
 use acquaint_api::keys::{
     AdministratorBody, KeyBody, KeyKind, KeySecretBody, KeyState, KeysBody, NewKeyBody,
     RotateKeyBody,
@@ -207,6 +208,7 @@ impl Node {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: "all tokens are lost".to_owned(),
+            surface: Surface::Api,
             confinement: None,
             proof: None,
         };

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Caller, Error as AccessError, Scope};
 use acquaint_api::ProfileKey;
+use acquaint_api::audit::Surface;
 use acquaint_api::keys::customer_tokens::OWN_KEY;
 use acquaint_customer_view::profile_key;
 use acquaint_error::Error;
@@ -61,6 +62,13 @@ impl<S> Authorized<S> {
     #[must_use]
     pub fn with_reason(mut self, reason: String) -> Self {
         self.caller.reason = reason;
+        self
+    }
+
+    /// The same caller on another surface, for the audit log.
+    #[must_use]
+    pub fn through(mut self, surface: Surface) -> Self {
+        self.caller.surface = surface;
         self
     }
 

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Caller, Scope, now};
 use acquaint_api::ErrorCode;
+use acquaint_api::audit::Surface;
 use acquaint_api::context::ContextQuery;
 use acquaint_api::limits::BATCH_PARSED_BYTES_MAX;
 use acquaint_api::tracking::json::parsed_bytes;
@@ -199,6 +200,7 @@ impl ConnectorAccess {
             purposes: Arc::default(),
             messages_per_second: self.listening.connector.config.messages_per_second,
             reason: String::new(),
+            surface: Surface::Api,
             confinement: None,
             proof: None,
         }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::{Caller, Scope, Workspace, now};
+use acquaint_api::audit::Surface;
 use acquaint_duplicates::MergeStep;
 use acquaint_error::Error;
 use acquaint_identity::{FactRow, KeyId, Statement, Trust};
@@ -65,6 +66,7 @@ impl AutomaticMerges {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: String::new(),
+            surface: Surface::Api,
             confinement: None,
             proof: None,
         };

@@ -135,7 +135,7 @@ fn resolve(
         && !plain.resolved.linked.is_narrowed
         && context.view.reuse(&plain.resolved.identity)
     {
-        context.note(key, plain.resolved.view.canonical);
+        context.note_cached(key, plain.resolved.view.canonical)?;
         return Ok((Arc::clone(&plain.resolved.view), plain.resolved.linked));
     }
     let (view, linked) = context.profile_of(key)?;
@@ -210,7 +210,8 @@ pub(crate) fn many(
         let parsed = key
             .parse::<ProfileKey>()
             .map_err(|error| Error::refused(ErrorCode::InvalidKey, error.to_string()));
-        let found = parsed.and_then(|key| cached_or_new(context, kept, &key, options));
+        let found = parsed
+            .and_then(|key| cached_or_new(context, kept, &key, options, Form::Json)?.into_json());
         match found {
             Ok(profile) => {
                 json.extend_from_slice(b"{\"key\":");
@@ -231,27 +232,31 @@ pub(crate) fn many(
     Ok(json.into())
 }
 
-/// The profile of a key in this view.
-fn cached_or_new(
+/// The profile of a key in this view, from the cache if its entry is valid there.
+pub(crate) fn cached_or_new(
     context: &ReadContext<'_>,
     kept: &AnswerCache,
     key: &ProfileKey,
     options: &LookupOptions,
-) -> Result<Bytes, Error> {
-    let question = kept.question(context.workspace, &context.disclosure, key, options);
+    form: Form,
+) -> Result<Rendered, Error> {
+    let question =
+        kept.question(context.workspace, &context.disclosure, key, options).in_form(form);
     if let Some(known) = kept.last(question)
         && context.view.reuse(&known.footprint)
         && known.is_valid()
-        && let Some(Rendered::Json(json)) = known.rendered()
+        && let Some(rendered) = known.rendered()
     {
-        context.note(key, known.id);
+        context.note_cached(key, known.id)?;
         for member in known.other_members() {
             context.noted(*member);
         }
-        context.view.spend(json.len())?;
-        return Ok(json);
+        if let Rendered::Json(json) = &rendered {
+            context.view.spend(json.len())?;
+        }
+        return Ok(rendered);
     }
-    one(context, kept, key, options)
+    in_form(context, kept, key, options, form)
 }
 
 fn write(json: &mut Vec<u8>, value: &impl Serialize) -> Result<(), Error> {

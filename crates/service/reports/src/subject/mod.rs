@@ -74,6 +74,10 @@ impl Reports {
         let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
         self.local.catch_up().await?;
         let operation = Operation::from(Action::ExportSubject).about(workspace.identifier_id(&key));
+        let subject = key.clone();
+        // The export itself reports why a key names no customer.
+        let note = move |context: &ReadContext<'_>| Ok(context.subject(&subject).is_ok());
+        self.reads.read_within(caller, operation, u64::MAX, note).await?;
         let (with_audit, names) = (caller.may(Scope::AuditRead), names_sharers(caller));
         let (find, found) = oneshot::channel();
         let write = move |context: ReadContext<'_>, mut chunks: Chunks<'_>| {
@@ -90,7 +94,7 @@ impl Reports {
                 });
             chunks.end(done)
         };
-        let mut chunks = self.stream(caller, operation, self.export_times(), write).await?;
+        let mut chunks = self.stream_recorded(caller, self.export_times(), write).await?;
         // An unknown or shared key is an error of the request, not one within its response. The
         // search of a large workspace takes longer than a request may, so its response begins first.
         if let Ok(Err(_)) = tokio::time::timeout(RESPONSE_WAIT, found).await {
@@ -249,9 +253,11 @@ impl Export<'_, '_> {
 
     fn accesses(&mut self) -> Result<(), Ended> {
         let ids = &self.person.ids;
-        let parts: Vec<_> = ids.iter().copied().map(audit::Part::Customer).collect();
-        audit::for_each(self.context, &parts, &AuditFilters::default(), |time, row| {
-            let has_reason = !row.reason.is_empty() && row.customers.is_subset(ids);
+        let of_profile =
+            self.person.view.as_ref().map(|view| audit::Holdings::of(self.context, view));
+        let holdings = of_profile.unwrap_or_default().with_ids(ids.iter().copied());
+        audit::for_each_of(self.context, &holdings, &AuditFilters::default(), |time, row, _| {
+            let has_reason = !row.reason.is_empty() && row.indexed().is_subset(ids);
             let (time, reason) = (time.to_string(), has_reason.then_some(row.reason));
             self.document.item(&SubjectAccessBody { time, action: row.action, reason })
         })

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
+use acquaint_api::audit::Surface;
 use acquaint_console::{Login, Session, Viewer};
 use acquaint_node::config::Scope;
 use acquaint_node::{Caller, NOT_READY, NodeService};
@@ -34,6 +35,7 @@ impl NodeAccess {
             return Err(Failure::new(ErrorCode::InvalidRequest, message));
         }
         caller.reason = reason::checked("reason", login.reason().as_bytes())?;
+        caller.surface = Surface::Console;
         let scopes = Scope::ALL.into_iter().filter(|scope| caller.may(*scope));
         let viewer = Viewer {
             name: caller.source.clone(),

@@ -197,7 +197,8 @@ impl NodeAccess {
         let missing_scope = (!caller.is_confined()).then_some(S::SCOPE);
         let lacking = |error: AccessError| Failure { missing_scope, ..error.into() };
         let authorized = Authorized::new(&self.node, caller).map_err(lacking)?;
-        Ok(authorized.with_reason(reason::of(headers)?))
+        let surface = reason::surface(headers)?.unwrap_or(authorized.surface);
+        Ok(authorized.with_reason(reason::of(headers)?).through(surface))
     }
 
     /// The caller of an open node, which has every scope.

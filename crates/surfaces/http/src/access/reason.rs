@@ -1,12 +1,26 @@
-//! The reason of a request, from the header `Acquaint-Reason`. The audit log has it.
+//! The headers for the audit log: `Acquaint-Reason` and `Acquaint-Surface`.
 
 use acquaint_api::ErrorCode;
+use acquaint_api::audit::{SURFACE_HEADER, Surface};
 use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
 use axum::http::{HeaderMap, HeaderName};
 
 use crate::failure::Failure;
 
 const REASON: HeaderName = HeaderName::from_static("acquaint-reason");
+const SURFACE: HeaderName = HeaderName::from_static(SURFACE_HEADER);
+
+/// The surface that the request declares. It cannot be one whose reads are recorded less.
+pub(super) fn surface(headers: &HeaderMap) -> Result<Option<Surface>, Failure> {
+    match headers.get(SURFACE) {
+        None => Ok(None),
+        Some(name) if name == Surface::Mcp.as_str() => Ok(Some(Surface::Mcp)),
+        Some(_) => {
+            let message = "unknown header `Acquaint-Surface`: expected mcp";
+            Err(Failure::new(ErrorCode::InvalidRequest, message))
+        }
+    }
+}
 
 /// The reason, or an empty text.
 pub(super) fn of(headers: &HeaderMap) -> Result<String, Failure> {

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
+use acquaint_api::audit::Surface;
 use acquaint_api::limits::BODY_BYTES_MAX;
 use acquaint_node::Authorized;
 use acquaint_node::config::Scope;
@@ -49,7 +50,8 @@ pub(crate) async fn respond(
         return Ok((StatusCode::FORBIDDEN, challenge, Json(refusal)).into_response());
     }
     let request = Request::from_parts(head, body);
-    Ok(acquaint_mcp::respond(Arc::new(caller.service()), request).await.map(Body::from))
+    let service = caller.through(Surface::Mcp).service();
+    Ok(acquaint_mcp::respond(Arc::new(service), request).await.map(Body::from))
 }
 
 fn check_host(hosts: &[String], request: &Request) -> Result<(), Failure> {

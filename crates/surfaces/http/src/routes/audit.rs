@@ -22,7 +22,8 @@ const AUDIT_FILE: &str = "attachment; filename=\"audit.ndjson\"";
 #[serde(deny_unknown_fields)]
 pub(crate) struct AuditParameters {
     /// Only requests about this customer: an identifier `namespace:value` or a profile id `pf_…`,
-    /// percent-encoded. Those of all its identifiers are included, and exports.
+    /// percent-encoded. Those of all its identifiers are included, exports, and the reads that
+    /// showed its data under another profile.
     customer: Option<String>,
     /// Only requests with the access key that has this id.
     key: Option<String>,

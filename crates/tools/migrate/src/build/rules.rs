@@ -122,7 +122,7 @@ fn for_each_change(
         Ok(())
     };
     let mut result = Ok(());
-    let records = KeyRange::audit_records(workspace, AuditClass::Rare);
+    let records = KeyRange::audit_records(workspace, AuditClass::Changes);
     store.view().for_each(&records, Order::Ascending, |key, row| {
         result = read(key, row);
         if result.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }

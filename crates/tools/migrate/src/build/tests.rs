@@ -179,11 +179,11 @@ fn a_switch_of_rules_counts_unless_every_request_was_rejected() {
             source: "admin".to_owned(),
             action: "switch_rules".to_owned(),
             object: epoch.to_string(),
-            customers: Default::default(),
-            reason: String::new(),
             outcome: outcome.map(str::to_owned),
+            ..AuditRow::default()
         };
-        let key = Key::AuditRecord { workspace, class: AuditClass::Rare, time: Timestamp(1), id };
+        let key =
+            Key::AuditRecord { workspace, class: AuditClass::Changes, time: Timestamp(1), id };
         batch.put(&key, &row);
     }
     batch.commit().unwrap();

@@ -167,8 +167,8 @@ impl Fields<'_> {
 
     fn class(&mut self) -> Result<AuditClass, Error> {
         match self.array()? {
-            [0] => Ok(AuditClass::Rare),
-            [1] => Ok(AuditClass::Frequent),
+            [0] => Ok(AuditClass::Changes),
+            [1] => Ok(AuditClass::Lookups),
             [class] => Err(wrong(format!("audit records have no class {class}"))),
         }
     }

@@ -12,6 +12,7 @@
 //!   the exits that the kept standings are owed, and no entry.
 
 mod addresses;
+mod audit;
 mod changes;
 mod keys;
 mod regrouped;
@@ -62,6 +63,7 @@ pub(crate) async fn settle(
 ) -> Result<Report, Error> {
     keys::mend(store, config)?;
     segments::complete_conditions(store)?;
+    audit::mark_start(store)?;
     let node = Node::detached(config.clone(), store.clone()).await?;
     let settled = Box::pin(settle_on(&node, &found, copies)).await;
     node.shutdown().await;

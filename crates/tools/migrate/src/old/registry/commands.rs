@@ -6,8 +6,8 @@ use acquaint_profile::reading::OptOuts;
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{IdentifierId, IdentitySecret, Timestamp, WorkspaceId};
 use acquaint_storage::command::{
-    AnnotatorChange, AuditLimits, AuditRecord, DeliveryChange, LifecycleCommand,
-    RegistryCommand as Living, Trace, WebhookReport,
+    AnnotatorChange, AuditLimits, DeliveryChange, LifecycleCommand, RegistryCommand as Living,
+    Trace, WebhookReport,
 };
 use acquaint_storage::row::{
     AccessKeyRow, BackupRow, ErasureRow, ExperienceRow, LayoutPlanRow, LayoutRow, MemberRow,
@@ -17,6 +17,7 @@ use acquaint_storage::row::{
 use acquaint_storage::{KeyDigest, SlotMap};
 use serde::Deserialize;
 
+use super::audit::OldAuditRecord;
 use super::standings::{FirstStandings, FirstTransitions, Standings};
 use super::{FirstAccessKey, upgraded};
 use crate::Error;
@@ -78,7 +79,7 @@ enum Command {
     RotateAccessKey(WorkspaceId, String, KeyDigest, Option<IdentitySecret>, i64, i64),
     RevokeAccessKey(WorkspaceId, String, i64),
     UseAccessKeys(Vec<(KeyDigest, i64)>),
-    RecordAudit(Vec<AuditRecord>, AuditLimits),
+    RecordAudit(Vec<OldAuditRecord>, AuditLimits),
     PruneAudit(WorkspaceId, AuditLimits),
     SetPrivacyPolicy(WorkspaceId, String),
     CreateWebhook(WorkspaceId, u64, WebhookRow),
@@ -135,7 +136,10 @@ impl Command {
                 Living::RevokeAccessKey { workspace, id, at_ms }
             }
             Self::UseAccessKeys(payload) => Living::UseAccessKeys(payload),
-            Self::RecordAudit(records, limits) => Living::RecordAudit { records, limits },
+            Self::RecordAudit(records, limits) => Living::RecordAudit {
+                records: records.into_iter().map(Into::into).collect(),
+                limits,
+            },
             Self::PruneAudit(workspace, limits) => Living::PruneAudit { workspace, limits },
             Self::SetPrivacyPolicy(workspace, text) => Living::SetPrivacyPolicy { workspace, text },
             Self::CreateWebhook(workspace, id, webhook) => {

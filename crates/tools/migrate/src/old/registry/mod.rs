@@ -1,5 +1,6 @@
 //! The rows of an old registry. All of them are primary data.
 
+mod audit;
 mod commands;
 mod standings;
 
@@ -18,6 +19,7 @@ use acquaint_storage::row::{
 use acquaint_storage::{Batch, GroupId, Key, SlotMap};
 use serde::Deserialize;
 
+use self::audit::{OldAuditExtent, OldAuditRow};
 use super::files::OldRow;
 use super::{OldStore, Release, first, keys, value};
 use crate::Error;
@@ -119,9 +121,14 @@ pub(crate) fn carry_over(
         Key::Node { .. } => batch.put(key, &upgraded(same(bytes)?)),
         Key::Source { .. } => batch.put(key, &same::<SourceRow>(bytes)?),
         Key::Quotas { .. } => batch.put(key, &same::<QuotasRow>(bytes)?),
-        Key::AuditRecord { .. } => batch.put(key, &same::<AuditRow>(bytes)?),
+        Key::AuditRecord { .. } => {
+            batch.put(key, &AuditRow::from(value::decode::<OldAuditRow>("AuditRow", bytes)?));
+        }
         Key::AuditedCustomer { .. } => batch.put(key, &same::<AuditedCustomerRow>(bytes)?),
-        Key::AuditExtent { .. } => batch.put(key, &same::<AuditExtentRow>(bytes)?),
+        Key::AuditExtent { .. } => {
+            let old = value::decode::<OldAuditExtent>("AuditExtentRow", bytes)?;
+            batch.put(key, &AuditExtentRow::from(old));
+        }
         Key::Webhook { .. } => batch.put(key, &same::<WebhookRow>(bytes)?),
         Key::Delivery { .. } => batch.put(key, &same::<DeliveryRow>(bytes)?),
         Key::Attempts { .. } => batch.put(key, &same::<AttemptsRow>(bytes)?),
