@@ -1,6 +1,7 @@
-//! Vendor ids: who may state them.
+//! Vendor ids: who may state them, and the merges that they make.
 
 use acquaint_api::imports::ImportRun;
+use acquaint_api::review::{MergeDoubt, MergesQuery};
 use acquaint_api::tracking::{Message, VerdictKind};
 use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
@@ -53,4 +54,25 @@ async fn only_connectors_and_imports_state_them_and_an_export_keeps_them() {
         assert_eq!(values, ["ada", "ada@x.example", "shopify:1", "stripe:A"]);
         node.shutdown().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_merge_by_a_vendor_id_is_told() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    for (day, user, email) in [(1, Some("ada"), "ada@x.example"), (2, None, "work@y.example")] {
+        let mut message = event("stripe:A", user, Some(email));
+        message["messageId"] = json!(format!("call-{day}"));
+        message["timestamp"] = json!(format!("2026-03-0{day}T08:00:00Z"));
+        connect(&node, message).await.unwrap();
+    }
+    let page = node.reports.list_merges(&caller(&node), &MergesQuery::default()).await.unwrap();
+    assert_eq!(page.merges[0].doubts, [MergeDoubt::Guest], "{page:#?}");
+    let link = page.merges[0].link.as_ref().unwrap();
+    assert_eq!(
+        (link.rule.as_str(), link.b.as_str()),
+        ("same_asset_layer_0", "email:work@y.example")
+    );
+    assert_eq!(link.since.time.as_deref(), Some("2026-03-02T08:00:00.000Z"));
+    node.shutdown().await;
 }

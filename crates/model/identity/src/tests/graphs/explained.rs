@@ -1,6 +1,8 @@
 //! Every customer is explained by a complete path, and every subgraph contains both ends of its
 //! links.
 
+use std::collections::BTreeSet;
+
 use crate::tests::World;
 use crate::tests::graphs::random::Random;
 use crate::{Explanation, LinkRule, Lookup};
@@ -72,4 +74,30 @@ fn whoever_looks_up_as_one_is_explained_by_a_path_with_days_and_messages() {
             }
         }
     }
+}
+
+#[test]
+fn each_member_but_one_has_a_merge_and_each_merge_its_earliest_evidence() {
+    let mut told = 0;
+    for seed in 0..SEEDS {
+        let world = random_world(seed);
+        let resolver = world.resolver();
+        for view in resolver.profiles(None, usize::MAX).unwrap() {
+            let merges = resolver.merges(&view).unwrap();
+            let members = BTreeSet::from_iter(view.members.iter().map(|member| member.vertex));
+            let joined = BTreeSet::from_iter(merges.iter().map(|merge| merge.joined));
+            assert_eq!(joined.len(), merges.len(), "seed {seed}: {merges:?}");
+            assert_eq!(members.difference(&joined).count(), 1, "seed {seed}: {view:?} {merges:?}");
+            for merge in merges.iter().filter(|one| !matches!(one.rule, LinkRule::MustLink(_))) {
+                let link = resolver.link_of(merge).unwrap();
+                let origin = resolver.origin(link.from, link.to).unwrap();
+                assert!(!origin.ways.is_empty(), "seed {seed}: {link:?}");
+                if let ([direct], Some(first)) = (&origin.ways[0][..], link.seen.first) {
+                    assert!(direct.day <= first, "seed {seed}: {link:?} {origin:?}");
+                }
+                told += 1;
+            }
+        }
+    }
+    assert!(told > SEEDS, "{told}");
 }
