@@ -51,10 +51,11 @@ async fn the_last_list_also_wins_in_a_restored_workspace() {
         export(&original, &list(value));
     }
     let exported = String::from_utf8(original.export().await).unwrap();
-    // A restored message is known by the time since its first receipt.
-    tokio::time::sleep(std::time::Duration::from_millis(1_100)).await;
     let server = node_with(&[]).await;
-    import_text(&server, "export.ndjson", &exported, "");
+    // The second run has only duplicates, and is no file with both rows either.
+    for _ in 0..2 {
+        import_text(&server, "export.ndjson", &exported, "");
+    }
     for (value, accepted) in [("silver", 0), ("gold", 1)] {
         let run = import_text(&server, "list.csv", &list(value), "");
         assert_eq!(run["accepted"], accepted, "{value}");

@@ -69,7 +69,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     let has_members =
         |value: &Value| matches!(value, Value::Map(map) if map.iter().next().is_some());
     interaction.set_annotation(None);
-    let import_runs = interaction.import_runs();
+    let import_mark = interaction.import_mark();
     let is_alias = interaction.kind == Kind::Alias;
     let context = &mut interaction.context;
     // Without it, a snapshot could no longer clear the traits that stay.
@@ -87,7 +87,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     }
     let has_context = !context.is_empty();
     context.extend(snapshot);
-    interaction.set_import_runs(&import_runs);
+    interaction.set_import_mark(&import_mark);
     interaction.flags |= Flags::REDUCED;
     interaction.kind != Kind::Identify || !interaction.traits.is_empty() || has_context
 }

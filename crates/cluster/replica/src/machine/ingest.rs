@@ -160,7 +160,7 @@ impl Ingest {
         let met = self.message_at(&location).seen(location.strand, batch)?;
         if let Seen::Duplicate(first) = &met {
             // The undo of an earlier run must leave what this one has stated too.
-            if let Some(run) = interaction.import_run() {
+            if let Some(&run) = interaction.import_mark().first() {
                 // The stored message has the sequence of its first receipt.
                 let stored = InteractionLocation { row: first.row, ..location };
                 let key = self.interaction_key(&stored, first.time);

@@ -2,6 +2,9 @@
 //!
 //! It is a member of the context, so rows and commands keep their format, and other interactions
 //! pay nothing. No sender can set the member, and no answer shows it.
+//!
+//! A run that has restored the interaction from an export has the complement of its number, which
+//! is negative. Such a run has the messages of many files and senders.
 
 use super::{Interaction, annotation};
 use crate::Value;
@@ -19,6 +22,16 @@ impl Interaction {
 
     /// The numbers of the runs that have stated it, in their order.
     pub fn import_runs(&self) -> Vec<i64> {
+        self.import_mark().into_iter().map(run_of).collect()
+    }
+
+    /// The same without the runs that have restored it.
+    pub fn import_runs_of_files(&self) -> Vec<i64> {
+        self.import_mark().into_iter().filter(|entry| *entry >= 0).collect()
+    }
+
+    /// The entries of the mark, as they are stored.
+    pub fn import_mark(&self) -> Vec<i64> {
         let number = |value: Value| if let Value::Int(run) = value { Some(run) } else { None };
         match self.context.get(MARK) {
             Some(Value::Int(run)) => vec![*run],
@@ -35,38 +48,44 @@ impl Interaction {
         }
     }
 
-    /// Replaces the mark with one of these runs.
-    pub fn set_import_runs(&mut self, runs: &[i64]) {
-        if runs.len() > 1 {
-            let list = runs.iter().copied().map(Value::Int).collect();
+    /// Marks its runs as those that have restored it.
+    pub fn mark_restored(&mut self) {
+        let entries = Vec::from_iter(self.import_runs().into_iter().map(|run| !run));
+        self.set_import_mark(&entries);
+    }
+
+    /// Replaces the [entries](Self::import_mark) of the mark.
+    pub fn set_import_mark(&mut self, entries: &[i64]) {
+        if entries.len() > 1 {
+            let list = entries.iter().copied().map(Value::Int).collect();
             self.context.insert(MARK.to_owned(), Value::List(list));
         } else {
-            self.set_import_run(runs.first().copied());
+            self.set_import_run(entries.first().copied());
         }
     }
 
-    /// Adds a run that has sent it again. Returns whether the mark has changed. A message that came
-    /// without a run gets none, because no undo may delete it.
-    pub fn add_import_run(&mut self, run: i64) -> bool {
-        let mut runs = self.import_runs();
-        if runs.is_empty() || runs.contains(&run) {
+    /// Adds the [entry](Self::import_mark) of a run that has sent it again. Returns whether the
+    /// mark has changed. A message without a run gets none, because no undo may delete it.
+    pub fn add_import_run(&mut self, entry: i64) -> bool {
+        let mut entries = self.import_mark();
+        if entries.is_empty() || entries.iter().any(|one| run_of(*one) == run_of(entry)) {
             return false;
         }
-        if runs.len() >= RUNS_MAX {
-            runs.remove(1);
+        if entries.len() >= RUNS_MAX {
+            entries.remove(1);
         }
-        runs.push(run);
-        self.set_import_runs(&runs);
+        entries.push(entry);
+        self.set_import_mark(&entries);
         true
     }
 
     /// Removes a run from the mark, unless it is the only one. Returns whether it has.
     pub fn remove_import_run(&mut self, run: i64) -> bool {
-        let mut runs = self.import_runs();
-        let is_shared = runs.len() > 1 && runs.contains(&run);
+        let mut entries = self.import_mark();
+        let is_shared = entries.len() > 1 && entries.iter().any(|one| run_of(*one) == run);
         if is_shared {
-            runs.retain(|one| *one != run);
-            self.set_import_runs(&runs);
+            entries.retain(|one| run_of(*one) != run);
+            self.set_import_mark(&entries);
         }
         is_shared
     }
@@ -75,4 +94,9 @@ impl Interaction {
     pub fn sent_context(&self) -> impl Iterator<Item = (&String, &Value)> {
         self.context.iter().filter(|(name, _)| *name != MARK && *name != annotation::MEMBER)
     }
+}
+
+/// The number of the run in an entry of the mark.
+fn run_of(entry: i64) -> i64 {
+    if entry < 0 { !entry } else { entry }
 }

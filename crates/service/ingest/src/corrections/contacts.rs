@@ -8,9 +8,6 @@ use acquaint_profile::{Interaction, Value};
 
 use super::{CORRECTION, TableRow, correction_id, is_correction_for};
 
-/// The time from the first receipt of a message beyond which its run has only restored it.
-const RESTORED_AFTER_MS: i64 = 1_000;
-
 /// The message to send for a row that was a duplicate of `own`.
 pub(super) fn correction(
     run: ImportRun,
@@ -74,12 +71,8 @@ fn decisions(row: &Interaction) -> Vec<(String, bool)> {
 /// Whether a file has both rows of the customer. The other one may still come in this run, so the
 /// previous run of the row counts too.
 fn is_in_same_file(run: ImportRun, own: &Interaction, other: &Interaction) -> bool {
-    let runs = other.import_runs();
-    // The run that has restored an export has the rows of all earlier files.
-    let first_receipt = own.sequence.first_receipt();
-    let is_restored = first_receipt.is_some_and(|one| one.0 + RESTORED_AFTER_MS < own.received.0);
-    let mut of_files = own.import_runs().into_iter().skip(usize::from(is_restored));
-    let previous = of_files.rfind(|one| *one != run.number());
+    let runs = other.import_runs_of_files();
+    let previous = own.import_runs_of_files().into_iter().rfind(|one| *one != run.number());
     // A correction of this run is no line of the file, and a later line takes its place.
     runs.contains(&run.number()) && !other.message_id.is(CORRECTION)
         || previous.is_some_and(|previous| runs.contains(&previous))

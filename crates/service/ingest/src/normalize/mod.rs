@@ -157,6 +157,9 @@ impl Normalizer<'_> {
         }
         let had_reserved_member =
             interaction.set_import_run(self.import_run.map(ImportRun::number));
+        if is_recorded {
+            interaction.mark_restored();
+        }
         if had_reserved_member || annotation.is_some() && !is_recorded {
             interaction.flags |= Flags::VALUE_DROPPED;
         }
