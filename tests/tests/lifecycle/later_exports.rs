@@ -81,6 +81,31 @@ async fn an_unchanged_list_takes_nothing_from_another_source_or_row() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn two_lists_that_disagree_correct_each_other_only_once() {
+    let server = node_with(&[]).await;
+    let send = |file: &str, value: &str| {
+        import_text(&server, file, &format!("userId,traits.tier\nada,{value}"), "")
+    };
+    for (night, crm, accepted, expected) in [
+        (1, "gold", [1, 1], "silver"),
+        (2, "gold", [1, 1], "silver"),
+        (3, "gold", [0, 0], "silver"),
+        // The value that has changed last holds in the end.
+        (4, "bronze", [1, 1], "silver"),
+        (5, "bronze", [1, 0], "bronze"),
+        (6, "bronze", [0, 0], "bronze"),
+    ] {
+        let runs =
+            [send(&format!("crm-{night}.csv"), crm), send(&format!("shop-{night}.csv"), "silver")];
+        assert_eq!([&runs[0]["accepted"], &runs[1]["accepted"]], accepted, "night {night}");
+        assert_eq!(tier(&server).await, expected, "night {night}");
+        if night == 3 {
+            assert_eq!(runs[0]["notes"], json!({"kept_apart": 1}));
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_correction_goes_with_the_last_run_that_has_stated_it() {
     let server = node_with(&[]).await;
     let list = |value| format!("userId,traits.tier\nada,{value}");

@@ -211,6 +211,9 @@ impl ImportRunBody {
 /// snapshot, and its other members are the sender's.
 pub const SNAPSHOT_MEMBER: &str = "importSnapshot";
 
+/// The member of `context` with a hash of the name of a contact's file. Only a correction keeps it.
+pub const TABLE_MEMBER: &str = "importTable";
+
 /// The member of `context` with a [`RowState`].
 pub const STATE_MEMBER: &str = "importState";
 

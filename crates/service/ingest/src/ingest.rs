@@ -404,7 +404,7 @@ fn normalize(
     entries: &mut Entries,
     request: &mut NormalizedRequest,
 ) -> Verdict {
-    let message = match message {
+    let mut message = match message {
         Ok(message) => with_consents(message),
         Err(rejection) => return rejection.into(),
     };
@@ -423,8 +423,8 @@ fn normalize(
     }
     let consents = Consents::of(&message, &normalizer.workspace.story.aliases);
     let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
-    let is_row = normalizer.import_run.is_some() && TableRow::can_be(&message);
-    let row = is_row.then(|| message.clone());
+    let is_in_run = normalizer.import_run.is_some();
+    let row = is_in_run.then(|| TableRow::candidate(&mut message)).flatten();
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {

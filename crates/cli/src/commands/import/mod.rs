@@ -159,6 +159,7 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
         plan.warning.iter().for_each(|text| warnings.add(text));
         load_snapshot(&client, plan, &options, rejects).await
     } else {
+        lines.name_table(name);
         let exported = lines.exported();
         let (translation, lines) = Translation::begin(&client, lines, arguments.retries).await?;
         match load(&client, lines, &exported, &options, progress, rejects).await {

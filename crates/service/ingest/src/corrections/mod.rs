@@ -14,6 +14,7 @@
 //! - A run that agrees with a stored correction sends it again, which keeps it through an undo.
 
 mod contacts;
+mod history;
 mod states;
 mod table_row;
 
@@ -21,25 +22,28 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Caller;
 use acquaint_api::imports::ImportRun;
-use acquaint_api::tracking::{Message, Report, VerdictKind};
+use acquaint_api::tracking::{Message, Note, Report, VerdictKind};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, Interaction, MessageId};
-use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{Key, KeyRange, Order, Read};
 
-use self::table_row::Subject;
 pub(crate) use self::table_row::TableRow;
+use self::table_row::{CORRECTION, Subject};
 use crate::ingest::Messages;
 use crate::normalize::Origin;
 use crate::{Ingest, IngestOptions};
 
-/// The start of the id of a correction. It is that of a line too.
-const CORRECTION: &str = "line-correction-";
-/// The latest imported messages about one subject with which a row is compared.
-const COMPARED_MAX: usize = 1_000;
-/// The interactions of one read.
-const PAGE_ROWS: usize = 256;
+/// The outcome of the comparison of a row.
+enum Outcome {
+    /// Its corrections.
+    Send(Vec<Message>),
+    /// It has no effect, because another list has the last word.
+    Yield,
+}
+
+impl Outcome {
+    const NOTHING: Self = Self::Send(Vec::new());
+}
 
 impl Ingest {
     /// Stores the corrections for the rows of a stored batch. A corrected duplicate is accepted.
@@ -53,7 +57,13 @@ impl Ingest {
         rows.retain(|row| row.is_in_doubt(report.verdicts[row.index].verdict));
         let Some(run) = options.import_run.filter(|_| !rows.is_empty()) else { return Ok(()) };
         let read = move |context: &ReadContext<'_>| corrections(context, run, &rows);
-        let found = self.reads.read_for_write(caller, read).await?;
+        let mut found = Vec::new();
+        for (index, outcome) in self.reads.read_for_write(caller, read).await? {
+            match outcome {
+                Outcome::Send(messages) => found.extend(messages.into_iter().map(|one| (index, one))),
+                Outcome::Yield => report.verdicts[index].notes.push(Note::KeptApart),
+            }
+        }
         if found.is_empty() {
             return Ok(());
         }
@@ -70,59 +80,31 @@ impl Ingest {
     }
 }
 
-/// The corrections, each with the index of its row.
+/// The outcomes, each with the index of its row.
 fn corrections(
     context: &ReadContext<'_>,
     run: ImportRun,
     rows: &[TableRow],
-) -> Result<Vec<(usize, Message)>, Error> {
+) -> Result<Vec<(usize, Outcome)>, Error> {
     let mut anchors: BTreeMap<IdentifierId, Vec<&TableRow>> = BTreeMap::new();
     for row in rows {
         anchors.entry(row.anchor).or_default().push(row);
     }
     let mut found = Vec::new();
     for (anchor, rows) in anchors {
-        let imported = imported(context, anchor, &rows)?;
+        let imported = history::imported(context, anchor, &rows)?;
         for row in rows {
             let stored = &imported[&row.subject];
             // An erasure or retention can have removed it, and have left its id.
             let Some(own) = stored.iter().find(|one| one.message_id == row.id) else { continue };
-            let messages = match &row.subject {
-                Subject::Contact => Vec::from_iter(contacts::correction(run, row, own, stored)),
-                Subject::Thing(_) => states::corrections(&row.message, own, stored),
+            let outcome = match &row.subject {
+                Subject::Contact => contacts::correction(run, row, own, stored),
+                Subject::Thing(_) => Outcome::Send(states::corrections(&row.message, own, stored)),
             };
-            found.extend(messages.into_iter().map(|message| (row.index, message)));
+            found.push((row.index, outcome));
         }
     }
     Ok(found)
-}
-
-/// The imported messages of an anchor on the subject of each row, latest first.
-fn imported(
-    context: &ReadContext<'_>,
-    anchor: IdentifierId,
-    rows: &[&TableRow],
-) -> Result<BTreeMap<Subject, Vec<Interaction>>, Error> {
-    let mut found: BTreeMap<Subject, Vec<Interaction>> =
-        rows.iter().map(|row| (row.subject.clone(), Vec::new())).collect();
-    let mut before: Option<Key> = None;
-    loop {
-        let all = KeyRange::interactions(context.workspace.id, &anchor);
-        let range = before.iter().fold(all, KeyRange::before);
-        let page = context.view.scan::<InteractionRow>(&range, Order::Descending, PAGE_ROWS)?;
-        before = page.get(PAGE_ROWS - 1).map(|(key, _)| key.clone());
-        for (_, InteractionRow { interaction, .. }) in page {
-            if let Some(stored) = Subject::of(&interaction).and_then(|one| found.get_mut(&one))
-                && stored.len() < COMPARED_MAX
-                && !interaction.is_taken_back()
-            {
-                stored.push(interaction);
-            }
-        }
-        if before.is_none() {
-            return Ok(found);
-        }
-    }
 }
 
 /// The id of a correction of `last` by the row `own`. `part` tells several of them apart.

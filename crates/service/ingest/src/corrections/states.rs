@@ -178,10 +178,9 @@ pub(super) fn corrections(
 
 /// The steps that exports of the row's table have stated on its thing.
 fn steps_of_table<'a>(own: &Interaction, stored: &'a [Interaction]) -> Vec<&'a Interaction> {
-    let is_start = |one: &&Interaction| one.tracked_event().is_some_and(|it| STARTS.contains(&it));
-    let starts = Vec::from_iter(stored.iter().filter(is_start));
+    let starts = Vec::from_iter(stored.iter().filter(|one| is_start(one)));
     // A start at another time is another thing under the id: a renewal, or a plan taken again.
-    let dated = || starts.iter().filter(|one| one.time != one.received).map(|one| one.time);
+    let dated = || starts.iter().filter(|one| is_dated_start(one)).map(|one| one.time);
     let from = dated().filter(|time| *time <= own.time).max();
     let until = dated().filter(|time| *time > own.time).min();
     let is_in_period = |time: Timestamp| from <= Some(time) && until.is_none_or(|end| time < end);
@@ -196,6 +195,15 @@ fn steps_of_table<'a>(own: &Interaction, stored: &'a [Interaction]) -> Vec<&'a I
             || starts.iter().any(is_beside)
     };
     stored.iter().filter(|step| is_in_period(step.time) && is_of_table(step)).collect()
+}
+
+fn is_start(step: &Interaction) -> bool {
+    step.tracked_event().is_some_and(|event| STARTS.contains(&event))
+}
+
+/// Whether a step begins a thing at a time of its own. Earlier steps belong to another thing.
+pub(super) fn is_dated_start(step: &Interaction) -> bool {
+    is_start(step) && step.time != step.received
 }
 
 fn properties(step: &Interaction, names: &[&str]) -> Map<String, Json> {

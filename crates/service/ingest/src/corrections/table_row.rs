@@ -1,10 +1,13 @@
 //! The messages of a run that an earlier export can contradict, and what they are about.
 
-use acquaint_api::imports::{SNAPSHOT_MEMBER, STATE_MEMBER};
+use acquaint_api::imports::{SNAPSHOT_MEMBER, STATE_MEMBER, TABLE_MEMBER};
 use acquaint_api::tracking::{Message, MessageKind, VerdictKind};
 use acquaint_profile::reading::{ID_SYSTEM, id_of};
 use acquaint_profile::{IdentifierId, Interaction, Kind, MessageId, Value};
 use acquaint_storage::command::IngestMessage;
+
+/// The start of the id of a correction. It is that of a line too.
+pub(super) const CORRECTION: &str = "line-correction-";
 
 /// A ticket, a subscription or an order of one customer.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -59,10 +62,18 @@ pub(crate) struct TableRow {
 }
 
 impl TableRow {
-    /// Whether a message of a run can be one.
-    pub(crate) fn can_be(message: &Message) -> bool {
+    /// A copy of a message of a run, if it can be one. The message loses the name of its table,
+    /// unless it is a correction, so that equal rows are stored alike.
+    pub(crate) fn candidate(message: &mut Message) -> Option<Message> {
         let is_contact = message.kind == MessageKind::Identify;
-        message.recorded.is_none() && (is_contact || message.context.contains_key(STATE_MEMBER))
+        if message.recorded.is_some() || !is_contact && !message.context.contains_key(STATE_MEMBER) {
+            return None;
+        }
+        let copy = message.clone();
+        if !message.message_id.as_ref().is_some_and(|id| id.starts_with(CORRECTION)) {
+            message.context.remove(TABLE_MEMBER);
+        }
+        Some(copy)
     }
 
     pub(crate) fn of(index: usize, message: Message, normalized: &IngestMessage) -> Option<Self> {

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::io;
 
+use acquaint_api::imports::TABLE_MEMBER;
 use acquaint_api::limits::MESSAGE_BYTES_MAX;
 use acquaint_api::tracking::RejectReason;
 use serde_json::Value;
@@ -12,7 +13,7 @@ use super::entry::{Entry, Reject};
 use super::float_ids;
 use super::message_id::MessageIds;
 use crate::mapping::steps::tickets;
-use crate::mapping::{Draft, Members, row_state, vendor_ids};
+use crate::mapping::{Draft, Members, object, row_state, vendor_ids};
 
 /// The remarks on one line that are reported.
 const REMARKS_MAX: usize = 10;
@@ -23,6 +24,8 @@ pub(crate) struct Entries {
     pub(crate) ready: VecDeque<Result<Entry, Reject>>,
     /// The first id of an order, a ticket or an account that has lost its `.0`.
     pub(super) float_id: Option<String>,
+    /// The hash by which contacts name their table.
+    pub(super) table: Option<String>,
     message_ids: MessageIds,
     contact_ids: ContactIds,
 }
@@ -45,6 +48,7 @@ impl Entries {
         if let Some(id) = vendor_id {
             vendor_ids::add(&mut message, &id);
         }
+        self.name_table(&mut message);
         let json = serde_json::to_string(&message)?;
         if json.len() > MESSAGE_BYTES_MAX {
             let detail =
@@ -68,6 +72,15 @@ impl Entries {
             self.add_further(line, serde_json::to_string(&event)?);
         }
         Ok(())
+    }
+
+    fn name_table(&self, message: &mut Members) {
+        if let Some(table) = &self.table
+            && message.get("type").is_some_and(|kind| kind == "identify")
+            && let Ok(context) = object(message, "context")
+        {
+            context.insert(TABLE_MEMBER.to_owned(), table.as_str().into());
+        }
     }
 
     fn mend_ids(&mut self, message: &mut Members) {

@@ -3,7 +3,9 @@
 //! - Malformed lines, rows and values are rejected here and not sent.
 
 use std::io::{self, BufRead};
+use std::path::Path;
 
+use acquaint_api::PageToken;
 use acquaint_api::tracking::RejectReason;
 use acquaint_api::tracking::json::read_json;
 use serde_json::Value;
@@ -94,6 +96,14 @@ impl Lines {
     pub(crate) fn reads_ahead(&self) -> bool {
         matches!(&self.reader, Reader::Table(table) if table.has_groups())
             || matches!(self.reader, Reader::Mail(_))
+    }
+
+    /// Tells the node which file the contacts are from, so that two lists do not correct each other
+    /// for ever. Only the letters of its name count, because an export often has its date there.
+    pub fn name_table(&mut self, file: &Path) {
+        let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+        let letters = String::from_iter(name.chars().filter(|one| one.is_alphabetic()));
+        self.entries.table = Some(format!("{:08x}", PageToken::digest([letters.as_str()])));
     }
 
     /// Keeps rows until they are taken. `None` if the file is no table.

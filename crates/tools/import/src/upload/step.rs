@@ -137,7 +137,9 @@ impl Upload {
         let (seal, done) = (progress.seal.clone(), progress.items as usize);
         let part = self.read(move |upload, file| {
             upload.check_seal(&file, &seal)?;
-            Part::after(done, file.lines)
+            let mut lines = file.lines;
+            lines.name_table(upload.name.as_ref());
+            Part::after(done, lines)
         });
         let Part { batches, is_last } = part.await?;
         let step = Step::begin(service, run);
