@@ -25,7 +25,8 @@ pub(super) fn correction(
         |one: &&Interaction| (!is_dated || one.time == own.time) && has_same_columns(own, one);
     let mut versions = Vec::from_iter(stored.iter().filter(is_version));
     versions.sort_by_key(|one| place(one));
-    let send = |id: String| Outcome::Send(vec![Message { message_id: Some(id), ..message.clone() }]);
+    let send =
+        |id: String| Outcome::Send(vec![Message { message_id: Some(id), ..message.clone() }]);
     let grant = contradicting_grant(own, &versions);
     let contradictions = contradicting_traits(own, &versions).into_iter().chain(grant);
     match contradictions.max_by_key(|one| place(one)) {

@@ -88,7 +88,10 @@ fn collect(
             }
         }
         if reached.is_none_or(|time| found.values().all(|one| one.is_complete_at(time))) {
-            return Ok(found.into_iter().map(|(subject, one)| (subject, one.latest_first)).collect());
+            return Ok(found
+                .into_iter()
+                .map(|(subject, one)| (subject, one.latest_first))
+                .collect());
         }
     }
 }

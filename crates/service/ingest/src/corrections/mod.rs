@@ -60,7 +60,9 @@ impl Ingest {
         let mut found = Vec::new();
         for (index, outcome) in self.reads.read_for_write(caller, read).await? {
             match outcome {
-                Outcome::Send(messages) => found.extend(messages.into_iter().map(|one| (index, one))),
+                Outcome::Send(messages) => {
+                    found.extend(messages.into_iter().map(|one| (index, one)))
+                }
                 Outcome::Yield => report.verdicts[index].notes.push(Note::KeptApart),
             }
         }

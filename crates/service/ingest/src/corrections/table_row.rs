@@ -66,7 +66,8 @@ impl TableRow {
     /// unless it is a correction, so that equal rows are stored alike.
     pub(crate) fn candidate(message: &mut Message) -> Option<Message> {
         let is_contact = message.kind == MessageKind::Identify;
-        if message.recorded.is_some() || !is_contact && !message.context.contains_key(STATE_MEMBER) {
+        if message.recorded.is_some() || !is_contact && !message.context.contains_key(STATE_MEMBER)
+        {
             return None;
         }
         let copy = message.clone();

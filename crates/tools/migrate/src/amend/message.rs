@@ -1,6 +1,6 @@
 //! An old message, as an interaction of a store or as a line of an export.
 
-use acquaint_profile::{Interaction, Value};
+use acquaint_profile::{Flags, Interaction, Trust, Value};
 use serde_json::Value as Json;
 
 /// The namespace of the ids that other systems have for a customer.
@@ -20,6 +20,8 @@ pub(super) trait Message {
     fn property(&self, name: &str) -> Option<Json>;
     fn mark_context(&mut self, name: &str);
     fn mark_properties(&mut self, name: &str);
+    /// Flags the order of a server, unless a list of sources has decided. Returns whether it has.
+    fn mark_order_source(&mut self) -> bool;
     fn rename_property(&mut self, from: &str, to: &str);
     /// Makes it another event, without properties.
     fn replace_event(&mut self, event: &str);
@@ -66,6 +68,16 @@ impl Message for Interaction {
 
     fn mark_properties(&mut self, name: &str) {
         self.properties.insert(name.to_owned(), Value::Bool(true));
+    }
+
+    fn mark_order_source(&mut self) -> bool {
+        let is_open = self.trust == Trust::Server
+            && !self.flags.contains(Flags::ORDER_SOURCE)
+            && !self.flags.contains(Flags::NO_ORDER_SOURCE);
+        if is_open {
+            self.flags |= Flags::ORDER_SOURCE;
+        }
+        is_open
     }
 
     fn rename_property(&mut self, from: &str, to: &str) {
@@ -121,6 +133,14 @@ impl Message for Json {
 
     fn mark_properties(&mut self, name: &str) {
         insert(self, "properties", name, true.into());
+    }
+
+    fn mark_order_source(&mut self) -> bool {
+        let is_open = self["trust"] == "server" && self["orderSource"].is_null();
+        if is_open {
+            self["orderSource"] = true.into();
+        }
+        is_open
     }
 
     fn rename_property(&mut self, from: &str, to: &str) {

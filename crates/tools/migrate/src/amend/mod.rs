@@ -7,6 +7,7 @@
 //! | the steps of a Zendesk ticket without a public comment | `properties.internal` |
 //! | the note of a refund in Shopify | `internal_reason` in place of `reason` |
 //! | the text of a mail among staff | `summary` in place of `text` |
+//! | an imported order with a derived id | the flag by which it counts beside those of pages |
 //!
 //! - The id, the time, the identifiers and the trust of a message stay, and so does its strand.
 //! - An amended message is not amended again.
@@ -20,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use acquaint_config::Config;
-use acquaint_profile::Interaction;
+use acquaint_profile::{FactEvent, Interaction, MessageId};
 
 use self::message::Message;
 
@@ -105,7 +106,7 @@ impl Amendments {
     }
 
     fn amend(&self, message: &mut impl Message) -> bool {
-        if hide_staff_mail(message) {
+        if hide_staff_mail(message) || mark_imported_order(message) {
             return true;
         }
         // A connector begins the id of each message with its name. An import does not.
@@ -153,6 +154,13 @@ impl Amendments {
         }
         lacks_mark
     }
+}
+
+/// An import says nothing about who reports new orders.
+fn mark_imported_order(message: &mut impl Message) -> bool {
+    let is_imported_order = message.id().starts_with(MessageId::LINE)
+        && message.event().and_then(FactEvent::of) == Some(FactEvent::OrderCompleted);
+    is_imported_order && message.mark_order_source()
 }
 
 /// Makes the address in a message of a chat a claim.

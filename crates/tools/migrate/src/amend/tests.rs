@@ -41,7 +41,11 @@ fn stored(line: &Value) -> Interaction {
         context: map("context"),
         source: text("source").to_owned(),
         trust: Trust::Server,
-        flags: Flags::NONE,
+        flags: match line["orderSource"].as_bool() {
+            Some(true) => Flags::ORDER_SOURCE,
+            Some(false) => Flags::NO_ORDER_SOURCE,
+            None => Flags::NONE,
+        },
     }
 }
 
@@ -59,6 +63,19 @@ fn amended(amendments: &Amendments, old: &Value) -> Value {
 fn configured(name: &str, system: Option<System>, is_verified: bool) -> Amendments {
     let connectors = [(name.to_owned(), Connector { system, is_verified })].into();
     Amendments { connectors, ..Amendments::default() }
+}
+
+#[test]
+fn an_imported_order_counts_beside_those_of_pages() {
+    for (id, event, before, after) in [
+        ("line-1", "Order Completed", json!(null), json!(true)),
+        ("line-1", "Order Completed", json!(false), json!(false)),
+        ("line-1", "Product Viewed", json!(null), json!(null)),
+        ("till-1", "Order Completed", json!(null), json!(null)),
+    ] {
+        let old = line(id, Some(event), "crm:1", json!({"trust": "server", "orderSource": before}));
+        assert_eq!(amended(&Amendments::default(), &old)["orderSource"], after, "{old}");
+    }
 }
 
 #[test]

@@ -5,9 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity::{Contribution, EvidenceIdentifier, Rank};
-use acquaint_profile::{Interaction, Timestamp};
+use acquaint_profile::{Flags, Interaction, Timestamp, Trust};
 use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
-use acquaint_storage::row::{EntryRow, InteractionRow, PayloadRow, PositionRow, StrandRow};
+use acquaint_storage::row::{
+    EntryRow, InteractionRow, PayloadRow, PositionRow, StrandRow, WorkspaceRow,
+};
 use acquaint_storage::{GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot};
 use rocksdb::{DB, Options};
 use serde::Serialize;
@@ -144,4 +146,50 @@ fn the_log_stores_neither_a_duplicate_nor_a_message_behind_the_fence() {
         rows.iter().map(|(_, row)| (row.interaction.message_id.as_str(), row.interaction.time));
     let logged = Vec::from_iter(all.filter(|(id, _)| id.starts_with("logged-")));
     assert_eq!(logged, [("logged-before", at(1)), ("logged-after", at(6))]);
+}
+
+#[test]
+fn the_orders_of_pages_count_again_if_only_imports_have_sent_others() {
+    let edited = Edited::new();
+    let (old, map) = edited.sample.open();
+    let stored = (0..Slot::COUNT).flat_map(|slot| old.interactions(slot, &[]).unwrap());
+    let mut sent = Vec::from_iter(stored.map(Result::unwrap));
+    sent.retain(|(.., one)| one.interaction.trust == Trust::Server);
+    // Empty commands in place of the unapplied ones, which have an order too.
+    let mut emptied = Vec::new();
+    for group in (0..map.anchors_groups).map(GroupId::Anchors) {
+        for entry in old.unapplied(group, 0).unwrap() {
+            let index = entry.unwrap().0;
+            let key = [&group.number().to_be_bytes()[..], &index.to_be_bytes()].concat();
+            let position = PositionRow { index, ..old.last(group).unwrap().unwrap() };
+            let payload = PayloadRow::Command(Vec::<u8>::new().into());
+            emptied.push((key, value(&EntryRow { position, payload })));
+        }
+    }
+    drop(old);
+    let (.., order) = sent.iter().find(|(.., one)| one.interaction.is_order()).unwrap();
+    let (workspace, anchor) = (order.workspace, order.anchor);
+    // Whether only servers count, and whether the orders of one customer are imported ones.
+    let converted = |name: &str| {
+        let store = edited.sample.new_store(name);
+        edited.sample.build(&store).unwrap();
+        let row: WorkspaceRow =
+            store.view().get(&Key::Workspace { id: workspace }).unwrap().unwrap();
+        let range = KeyRange::interactions(workspace, &anchor);
+        let rows = store.view().scan::<InteractionRow>(&range, Order::Ascending, usize::MAX);
+        let is_flagged =
+            |(_, row): &(Key, InteractionRow)| row.interaction.flags.contains(Flags::ORDER_SOURCE);
+        (row.order_sources.server_seen, rows.unwrap().iter().any(is_flagged))
+    };
+    assert_eq!(converted("sent"), (true, false));
+
+    let imported = sent.into_iter().zip(1..).map(|((key, _, mut one), run)| {
+        one.interaction.set_import_run(Some(run));
+        let contribution = one.contribution.unwrap();
+        (key, value(&(released(&one.interaction), one.strand, contribution, one.revoked_by)))
+    });
+    edited.put("data", imported);
+    assert_eq!(converted("logged"), (true, false));
+    edited.put("log", emptied);
+    assert_eq!(converted("imported"), (false, true));
 }

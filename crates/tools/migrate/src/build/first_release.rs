@@ -13,7 +13,7 @@ use acquaint_config::TrustClass;
 use acquaint_identity::{RowPrefix, RowValue, Statement};
 use acquaint_ingest::accepted_message;
 use acquaint_profile::{
-    Identifier, IdentifierId, Interaction, StrandId, Trust, WorkspaceId, strand_id,
+    Flags, Identifier, IdentifierId, Interaction, StrandId, Trust, WorkspaceId, strand_id,
 };
 use acquaint_replica::{FIRST_EPOCH, Workspaces};
 use acquaint_storage::command::{IngestMessage, RegistryCommand};
@@ -74,7 +74,8 @@ impl FirstRelease {
             interaction.trust = sources.of(&interaction.source)?;
         }
         if interaction.trust == Trust::Server {
-            tally.has_server_order |= interaction.is_order();
+            let is_imported = interaction.flags.contains(Flags::ORDER_SOURCE);
+            tally.has_server_order |= interaction.is_order() && !is_imported;
             if before == Trust::Public {
                 *tally.promoted.entry(interaction.source.clone()).or_default() += 1;
             }

@@ -35,6 +35,7 @@ pub(super) enum Stage {
     Slots,
     /// The work that only the data of the first release needs.
     FirstRelease,
+    ImportedOrders,
     Evidence,
     Steps,
 }
@@ -54,6 +55,8 @@ pub(super) struct Checkpoint {
     /// The workspaces whose identity work must be done before the next command.
     pub(super) pending: BTreeSet<WorkspaceId>,
     pub(super) facts_left_out: BTreeMap<WorkspaceId, u64>,
+    /// The workspaces in which the orders of pages count again.
+    pub(super) switched_back: BTreeSet<WorkspaceId>,
     pub(super) tallies: BTreeMap<WorkspaceId, Tally>,
 }
 

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_access::Workspace;
 use acquaint_identity::{Contribution, FactId, RowKey};
 use acquaint_ingest::accepted_message;
-use acquaint_profile::{Interaction, Strength, WorkspaceId};
+use acquaint_profile::{Flags, Interaction, Strength, WorkspaceId};
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Edit, IngestBatch, IngestMessage, Revise, Revision,
 };
@@ -18,6 +18,7 @@ use acquaint_storage::{InteractionId, Key, MessageHash, Read, Slot};
 
 use super::group_build::GroupBuild;
 use super::identity::inputs;
+use super::imported_orders::is_order_of_server;
 use super::{Build, first_release, unexpected};
 use crate::Error;
 use crate::amend::Amendments;
@@ -128,6 +129,11 @@ impl<'a> Messages<'a> {
         workspace: &Workspace,
         interaction: &mut Interaction,
     ) -> Option<Contribution> {
+        if self.build.switched_back.contains(&workspace.id)
+            && is_order_of_server(workspace, interaction)
+        {
+            interaction.flags |= Flags::ORDER_SOURCE;
+        }
         let amendments = match self.amendments.entry(workspace.id) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => new.insert(Amendments::new(self.build.config, &workspace.name)),

@@ -20,13 +20,14 @@ mod evidence;
 mod first_release;
 mod group_build;
 mod identity;
+mod imported_orders;
 mod messages;
 mod registry;
 mod rules;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -61,6 +62,8 @@ struct Build<'a> {
     fingerprint: u64,
     /// Empty until the registry is built.
     workspaces: BTreeMap<WorkspaceId, Arc<Workspace>>,
+    /// Those of them in which all orders of servers are imported ones.
+    switched_back: BTreeSet<WorkspaceId>,
     /// `None` for the data of any later release.
     first_release: Option<FirstRelease>,
 }
@@ -84,6 +87,7 @@ pub(crate) fn build(
         progress,
         fingerprint,
         workspaces: BTreeMap::new(),
+        switched_back: BTreeSet::new(),
         first_release: None,
     };
     build.run()?;
@@ -129,6 +133,7 @@ impl<'a> Build<'a> {
         registry::build(self, &mut self.group(GroupId::Registry)?)?;
         let workspaces = Workspaces::open(self.store.clone())?.all().into_iter();
         self.workspaces = workspaces.map(|workspace| (workspace.id, workspace)).collect();
+        self.switched_back = self.checkpoint(GroupId::Registry)?.switched_back;
         if self.old(GroupId::Registry)?.is_first_release() {
             self.first_release = Some(FirstRelease::new(self)?);
         }

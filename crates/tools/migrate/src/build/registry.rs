@@ -5,7 +5,7 @@ use acquaint_storage::row::AccessKeyRow;
 use acquaint_storage::{Key, KeyDigest, KeyRange, Order, Read};
 
 use super::group_build::{GroupBuild, Stage};
-use super::{Build, first_release};
+use super::{Build, first_release, imported_orders};
 use crate::Error;
 use crate::old::keys;
 use crate::old::registry::{OldRegistryCommand, carry_over, command};
@@ -33,6 +33,7 @@ pub(super) fn build(build: &Build<'_>, group: &mut GroupBuild<'_>) -> Result<(),
     if old.is_first_release() {
         group.stage(Stage::FirstRelease, |group| first_release::set_order_sources(build, group))?;
     }
+    group.stage(Stage::ImportedOrders, |group| imported_orders::switch_back(build, group))?;
     build.progress.report("converting the registry", 1, 1);
     Ok(())
 }
