@@ -116,6 +116,9 @@ pub const RANKING_PAGE_MAX: usize = 10_000;
 /// The time for which transitions are kept at least. Replicas must agree on it.
 pub const TRANSITIONS_KEEP_DAYS: i64 = 7;
 
+/// The items in each list of the report of a wrong merge.
+pub const WRONG_MERGE_ITEMS_MAX: usize = 500;
+
 /// The keys in one erasure.
 pub const ERASURE_KEYS_MAX: usize = 16;
 /// The length of the id of an erasure.

@@ -37,6 +37,16 @@ pub struct WebhookBody {
     pub segments: Vec<String>,
 }
 
+impl WebhookBody {
+    /// The beginning of each id.
+    pub const ID_PREFIX: &str = "wh_";
+
+    /// The id of the webhook with this number.
+    pub fn id_of(number: u64) -> String {
+        format!("{}{number:016x}", Self::ID_PREFIX)
+    }
+}
+
 /// A new webhook.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

@@ -98,6 +98,21 @@ macro_rules! identity_operations {
                 error: 429 = "The workspace exceeds its quota of lookups.",
             }
 
+            /// Get the signed report on two customers who were one: since when, which data each
+            /// profile had of the other, and who received it. Its reads need `audit:read` too.
+            wrong_merge {
+                route: GET "/v1/identity/wrong-merge",
+                id: "report_wrong_merge",
+                scope: Export,
+                query: WrongMergeQuery,
+                response: 200 WrongMergeBody = "The report. It has no periods if the two were \
+never one.",
+                error: 400 = "A key is invalid, or the two are still one customer.",
+                error: 404 = "A key is unknown.",
+                error: 409 = "A key is shared or blocked.",
+                error: 429 = "The workspace exceeds its quota of lookups.",
+            }
+
             /// Compute the effect of a fact without stating it.
             preview_fact {
                 route: POST "/v1/identity/preview",

@@ -49,6 +49,7 @@ pub mod bodies {
     pub use crate::profiles::*;
     pub use crate::retention::*;
     pub use crate::review::duplicates::*;
+    pub use crate::review::wrong_merge::*;
     pub use crate::review::*;
     pub use crate::scrub::*;
     pub use crate::search::*;

@@ -2,6 +2,7 @@
 
 pub mod duplicates;
 mod merges;
+pub mod wrong_merge;
 
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};

@@ -67,6 +67,7 @@ actions! {
     ExportCustomers = "export_customers",
     ExportSubject = "export_subject",
     ExportEvidence = "export_evidence",
+    ReportWrongMerge = "report_wrong_merge",
     ReadAudit = "read_audit",
     StateFact = "state_fact",
     RestoreFact = "restore_fact",

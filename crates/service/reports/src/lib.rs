@@ -12,6 +12,7 @@ mod review;
 mod sources;
 mod stream;
 mod subject;
+mod wrong_merge;
 
 pub use export::chunks::ExportTimes;
 pub use facts::revocation;

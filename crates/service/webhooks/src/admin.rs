@@ -19,8 +19,6 @@ use rand::RngExt;
 use crate::Webhooks;
 use crate::client::Secret;
 
-const ID_PREFIX: &str = "wh_";
-
 impl Webhooks {
     /// The webhooks of the caller's workspace, without their secrets.
     pub async fn list_webhooks(&self, caller: &Caller) -> Result<WebhooksBody, Error> {
@@ -155,7 +153,8 @@ impl Webhooks {
 
     /// The number of a webhook of the caller's workspace.
     pub(crate) fn webhook_id(&self, caller: &Caller, text: &str) -> Result<u64, Error> {
-        let id = text.strip_prefix(ID_PREFIX).and_then(|id| u64::from_str_radix(id, 16).ok());
+        let digits = text.strip_prefix(WebhookBody::ID_PREFIX);
+        let id = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
         let known = id.map(|id| Key::Webhook { workspace: caller.workspace, id });
         let known = known.map(|key| self.local.store().view().contains(&key)).transpose()?;
         id.filter(|_| known == Some(true)).ok_or_else(|| {
@@ -177,7 +176,7 @@ impl Webhooks {
         let SubscriptionRow(segments) = view.get(&subscription)?.unwrap_or_default();
         Ok(WebhookBody {
             segments: segments.into_iter().collect(),
-            id: id_text(id),
+            id: WebhookBody::id_of(id),
             url: row.url.clone(),
             created: row.created.to_string(),
             failing_since: row.failure.as_ref().map(|failure| failure.since.to_string()),
@@ -186,8 +185,4 @@ impl Webhooks {
             disabled: delivery_of(caller.workspace, id, &view)?.is_disabled,
         })
     }
-}
-
-fn id_text(id: u64) -> String {
-    format!("{ID_PREFIX}{id:016x}")
 }

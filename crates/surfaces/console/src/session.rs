@@ -47,6 +47,11 @@ impl Viewer {
         self.may(&["admin"]) && !self.is_masked && self.purpose.is_none()
     }
 
+    /// Whether the viewer can read all that is held on a person.
+    pub(crate) fn may_export_all(&self) -> bool {
+        self.may(&["export"]) && !self.is_masked && self.purpose.is_none()
+    }
+
     /// Whether the viewer can state and undo facts.
     pub(crate) fn may_decide(&self) -> bool {
         self.may(&["facts:write"])

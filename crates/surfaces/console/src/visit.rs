@@ -97,7 +97,11 @@ impl Visit {
             }
             (Route::ReceiptFile(id), Ok(session)) => {
                 let receipt = session.service.erasure(id).await;
-                receipt.map(|body| response::download(format!("{:#}\n", serde_json::json!(body))))
+                receipt.map(|body| json_file(&serde_json::json!(body)))
+            }
+            (Route::ReportFile, Ok(session)) => {
+                let report = pages::wrong_merge::report(session.service.as_ref(), &self.fields);
+                report.await.map(|body| json_file(&serde_json::json!(body)))
             }
             (Route::SaveSegment, Ok(Session { service, viewer })) => {
                 Ok(match pages::save_segment(service.as_ref(), &self.fields).await {
@@ -170,6 +174,10 @@ impl Visit {
 /// The page for a request that the server refuses before it has a session.
 pub fn refusal(error: &ServiceError) -> http::Response<Bytes> {
     failed(error, pages::failure(error), None)
+}
+
+fn json_file(document: &serde_json::Value) -> Response {
+    response::download(format!("{document:#}\n"))
 }
 
 fn failed(error: &ServiceError, page: Page, viewer: Option<&Viewer>) -> Response {

@@ -11,6 +11,7 @@ mod score;
 mod score_text;
 mod what_if;
 mod what_if_text;
+mod wrong_merge;
 
 use clap::{Args, Subcommand};
 
@@ -49,6 +50,8 @@ enum Command {
     Score(score::Arguments),
     /// Report the effect of other rules on the profiles, without a change
     WhatIf(what_if::Arguments),
+    /// Report who saw the data of two people while they were one customer
+    WrongMerge(wrong_merge::Arguments),
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
@@ -65,5 +68,6 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         Command::RollBack(arguments) => rules::roll_back(arguments).await,
         Command::Score(arguments) => score::run(arguments).await,
         Command::WhatIf(arguments) => what_if::run(arguments).await,
+        Command::WrongMerge(arguments) => wrong_merge::run(arguments).await,
     }
 }

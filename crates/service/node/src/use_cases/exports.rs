@@ -4,12 +4,13 @@ use acquaint_api::ProfileKey;
 use acquaint_api::changes::{ChangesBody, ChangesQuery};
 use acquaint_api::experience::{TransitionsBody, TransitionsQuery};
 use acquaint_api::profiles::SubjectQuery;
+use acquaint_api::review::wrong_merge::{WrongMergeBody, WrongMergeQuery};
 use acquaint_query::AuditFilters;
 use acquaint_replica::ReadGuarantee;
 use futures::FutureExt;
 
 use super::authorized::{Reading, Running};
-use super::forwarding::{reads, recent_reads};
+use super::forwarding::{calls, reads, recent_reads};
 use super::scopes::{AuditRead, ChangesRead, Export};
 use super::{Authorized, Chunks};
 
@@ -40,6 +41,11 @@ impl Authorized<Export> {
     reads! {
         /// A page of the transitions of segments.
         transitions(query: &TransitionsQuery) -> TransitionsBody = segments.transitions;
+    }
+
+    calls! {
+        /// The report on two customers who were one.
+        wrong_merge(query: &WrongMergeQuery) -> WrongMergeBody = reports.wrong_merge;
     }
 
     recent_reads! {

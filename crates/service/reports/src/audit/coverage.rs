@@ -1,7 +1,5 @@
 //! The reads that the audit log lacks.
 
-#![allow(dead_code)]
-
 use acquaint_access::Action;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
@@ -31,7 +29,6 @@ pub(crate) struct Coverage {
 pub(crate) struct Gap {
     pub(crate) from: Timestamp,
     pub(crate) to: Timestamp,
-    pub(crate) records: u64,
 }
 
 /// Finds the limits of the audit log.
@@ -41,7 +38,8 @@ pub(crate) fn coverage(context: &ReadContext<'_>) -> Result<Coverage, Error> {
         let extent = audit_extent(&context.view, context.workspace.id, class)?;
         complete_since = complete_since.max(extent.and_then(|extent| extent.complete_since));
     }
-    let mut configured = context.local.iter().flat_map(|local| &local.config().workspaces);
+    let config = context.local.as_ref().map(|local| local.config());
+    let mut configured = config.iter().flat_map(|config| &config.workspaces);
     let own = configured.find(|one| one.name == context.workspace.name);
     let has_unrecorded_lookups = !own.is_some_and(|own| own.audit.records_all());
     Ok(Coverage { complete_since, dropped: gaps(context)?, has_unrecorded_lookups })
@@ -52,10 +50,10 @@ fn gaps(context: &ReadContext<'_>) -> Result<Vec<Gap>, Error> {
     let filters = AuditFilters { action: Some(Action::DropRecords), ..AuditFilters::default() };
     let done = for_each(context, &[Part::Class(AuditClass::Exports)], &filters, |to, row| {
         let Some(repeats) = row.repeats else { return Ok(()) };
-        let mut gap = Gap { from: repeats.since, to, records: repeats.count };
+        let mut gap = Gap { from: repeats.since, to };
         let is_full = gaps.len() == GAPS_MAX;
         if let Some(last) = gaps.pop_if(|_| is_full) {
-            gap = Gap { from: gap.from.min(last.from), to, records: gap.records + last.records };
+            gap.from = gap.from.min(last.from);
         }
         gaps.push(gap);
         Ok(())

@@ -27,8 +27,7 @@ use acquaint_storage::{AuditClass, Key, KeyRange, Order, Read};
 
 use crate::export::chunks::{Chunks, Ended};
 
-#[allow(unused_imports)]
-pub(crate) use coverage::{Coverage, Gap, coverage};
+pub(crate) use coverage::coverage;
 pub(crate) use holdings::Holdings;
 
 /// The keys in one read.
@@ -114,17 +113,16 @@ pub(crate) fn for_each_of(
 /// Visits the records in which one profile showed data of both customers, with the id of this
 /// profile. The id is `None` if a record cannot tell: it is that of an export of all customers, is
 /// incomplete, or is that of an earlier release and names one of the two.
-#[allow(dead_code)]
 pub(crate) fn shown_together(
     context: &ReadContext<'_>,
-    first: &Holdings,
-    second: &Holdings,
+    [first, second]: &[Holdings; 2],
+    filters: &AuditFilters,
     mut visit: impl FnMut(Timestamp, &AuditRow, Option<IdentifierId>) -> Result<(), Ended>,
 ) -> Result<(), Ended> {
     let mut ids = first.indexed();
     ids.extend(second.indexed().into_iter().chain([ALL_CUSTOMERS]));
     let parts = Vec::from_iter(ids.into_iter().map(Part::Customer));
-    for_each(context, &parts, &AuditFilters::default(), |time, row| {
+    for_each(context, &parts, filters, |time, row| {
         let of_first = first.shown_as(context, time, &row)?;
         let of_second = second.shown_as(context, time, &row)?;
         if let Some(both) = of_first.into_iter().find(|id| of_second.contains(id)) {
@@ -138,6 +136,23 @@ pub(crate) fn shown_together(
         let is_answered = row.outcome.as_deref() == Some("ok");
         if is_answered && (is_old_read || is_of_all || row.is_incomplete) {
             visit(time, &row, None)?;
+        }
+        Ok(())
+    })
+}
+
+/// Visits the successful changes of one kind since a time, each with its object.
+pub(crate) fn for_each_change(
+    context: &ReadContext<'_>,
+    action: Action,
+    from: Timestamp,
+    mut visit: impl FnMut(Timestamp, String),
+) -> Result<(), Ended> {
+    let filters =
+        AuditFilters { action: Some(action), from: Some(from), ..AuditFilters::default() };
+    for_each(context, &[Part::Class(AuditClass::Changes)], &filters, |time, row| {
+        if row.outcome.as_deref() == Some("ok") {
+            visit(time, row.object);
         }
         Ok(())
     })

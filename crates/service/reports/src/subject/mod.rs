@@ -38,8 +38,8 @@ use tokio::sync::oneshot;
 
 use self::document::{Document, Section};
 use self::others::Others;
-pub(crate) use self::person::for_each_interaction;
 use self::person::{Person, for_each_row, named};
+pub(crate) use self::person::{for_each_interaction, vertex};
 use crate::export::chunks::{Chunks, Ended, SILENCE_MAX};
 use crate::reports::AUDIT_FLUSH_TIMEOUT;
 use crate::{Reports, audit, facts};

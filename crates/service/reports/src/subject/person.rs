@@ -185,7 +185,7 @@ pub(super) fn named(row: &FactRow) -> Vec<&EvidenceIdentifier> {
     }
 }
 
-pub(super) fn vertex(context: &ReadContext<'_>, identifier: &EvidenceIdentifier) -> KeyId {
+pub(crate) fn vertex(context: &ReadContext<'_>, identifier: &EvidenceIdentifier) -> KeyId {
     context.serving_rules().rules.matching.key_of(identifier.rank, &identifier.canonical).vertex
 }
 

@@ -9,6 +9,7 @@ use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
 
+use super::wrong_merge;
 use crate::Viewer;
 use crate::request::Fields;
 use crate::view::{Url, counted, day, hidden, identifier, terms, text};
@@ -41,12 +42,19 @@ impl Decisions<'_> {
         }
     }
 
+    /// The link to the report on a customer, if one is given, and on the other if that is known.
+    pub(super) fn report(&self, [a, b]: [Option<&str>; 2]) -> Markup {
+        let link = |a| wrong_merge::link(self.viewer, "Who saw their data?", a, b);
+        a.map(link).unwrap_or_default()
+    }
+
     /// The notice on the page after a decision.
     pub(super) fn outcome(&self, fields: &Fields) -> Markup {
         html! {
             @if let Some(fact) = fields.get("stated") {
                 .notice.good.outcome tabindex="-1" autofocus {
                     "The decision is in force." (self.undo(fact))
+                    (self.report([fields.get("split"), fields.get("splitFrom")]))
                 }
             } @else if fields.get("undone").is_some() {
                 .notice.good.outcome tabindex="-1" autofocus { "The decision is undone." }
@@ -104,6 +112,17 @@ pub(super) fn words(statement: &FactStatement) -> Markup {
     }
 }
 
+/// The identifiers of the customers whom a statement can have split, as far as it names them.
+pub(super) fn separated(statement: &FactStatement) -> [Option<&str>; 2] {
+    match statement {
+        FactStatement::NeverLink { a, b } => [Some(a.as_str()), Some(b.as_str())],
+        FactStatement::Split { key } | FactStatement::RevokeMessage { key, .. } => {
+            [Some(key.as_str()), None]
+        }
+        _ => [None, None],
+    }
+}
+
 /// The days and the sources of the evidence for a link.
 pub(super) fn evidence(days: u64, span: [&Option<String>; 2], sources: &[String]) -> Markup {
     // A link over an asset has the days of its weaker half, and the span of both.
@@ -130,7 +149,8 @@ pub(super) async fn state(
     let (author, reason) = (viewer.name.clone(), form.required("reason")?);
     let request = FactRequest { statement: statement(form)?, author, reason };
     let fact = service.state_fact(&request).await?;
-    Ok(back(form).with("stated", fact.id.as_str()))
+    let [a, b] = separated(&fact.statement);
+    Ok(back(form).with("stated", fact.id.as_str()).with("split", a).with("splitFrom", b))
 }
 
 pub(super) async fn undo(service: &dyn Service, form: &Fields) -> Result<Url, ServiceError> {

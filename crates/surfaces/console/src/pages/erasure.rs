@@ -15,7 +15,7 @@ use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
 use futures::TryStreamExt;
 use maud::{Markup, html};
 
-use super::customer;
+use super::{customer, wrong_merge};
 use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
@@ -28,6 +28,9 @@ use crate::view::{
 const FILE_BYTES_MAX: usize = 32 << 20;
 /// The time for such a file, which is below that of a request.
 const FILE_TIME_MAX: Duration = Duration::from_secs(50);
+
+pub(super) const NEEDS_EXPORT: &str =
+    "This needs the right “Export all data”, on a key without a purpose or masks.";
 
 /// The terms in the exceptions of an erasure, each with its words.
 const PHRASES: [(&str, &str); 13] = [
@@ -51,7 +54,7 @@ type Outcome<T> = Result<T, ServiceError>;
 pub(super) async fn privacy(service: &dyn Service, viewer: &Viewer, key: &str) -> Outcome<Page> {
     let profile = customer::read(service, key, ReadOptions::default()).await?;
     let copy = html! {
-        @if viewer.may(&["export"]) && !viewer.is_masked && viewer.purpose.is_none() {
+        @if viewer.may_export_all() {
             p {
                 "All that is held on this customer, without the identifiers of others. "
                 "Read its free texts before you send it: they can name other people."
@@ -61,14 +64,22 @@ pub(super) async fn privacy(service: &dyn Service, viewer: &Viewer, key: &str) -
                 a.button download href=(Url::customer(&profile.id, "/data.json")) { "Download JSON" }
             }
         } @else {
-            (empty("This needs the right “Export all data”, on a key without a purpose or masks."))
+            (empty(NEEDS_EXPORT))
         }
     };
     let erasure = match viewer.may(&["erase"]) {
         true => preview(service, &profile.id).await,
         false => empty("This needs the right “Erase customers”."),
     };
-    let content = html! { (card("Copy for the customer", copy)) (card("Erase", erasure)) };
+    let report = html! {
+        p { "If this customer was split from another person, the report says who saw their data." }
+        .actions { (wrong_merge::link(viewer, "Open the report", &profile.id, None)) }
+    };
+    let content = html! {
+        (card("Copy for the customer", copy))
+        @if viewer.may_export_all() { (card("Wrong merge", report)) }
+        (card("Erase", erasure))
+    };
     Ok(customer::framed(&profile, "Privacy", content))
 }
 

@@ -99,8 +99,7 @@ fn next_step(merge: &MergeBody, decisions: &Decisions<'_>) -> Markup {
         @if let Some([a, b]) = &merge.keys {
             (decisions.offer("Separate…", "never_link", &[a.as_str(), b.as_str()]))
         } @else if let [a, b] = &merge.new[..] {
-            @let report = Url::of("/wrong-merge").with("a", a.id.as_str()).with("b", b.id.as_str());
-            a.button href=(report) { "Report" }
+            (decisions.report([Some(a.id.as_str()), Some(b.id.as_str())]))
         }
     }
 }

@@ -21,6 +21,7 @@ mod statement;
 mod story;
 mod try_it;
 mod what_if;
+pub(crate) mod wrong_merge;
 
 use acquaint_api::{ErrorCode, ServiceError};
 
@@ -74,6 +75,7 @@ pub(crate) async fn show(
         Screen::Decisions => review::decisions(service, viewer, fields).await,
         Screen::Merges => merges::page(service, viewer, fields).await,
         Screen::Preview => what_if::page(service, viewer, fields).await,
+        Screen::WrongMerge => Ok(wrong_merge::page(service, viewer, fields).await),
         Screen::Sources => sources::list(service).await,
         Screen::Doctor => sources::doctor(service, viewer).await,
         Screen::Cluster => cluster::page(service).await,

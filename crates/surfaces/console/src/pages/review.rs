@@ -155,7 +155,10 @@ pub(super) async fn decisions(
                         (text(&fact.author)) ", " (minute(&fact.time)) ": " (text(&fact.reason))
                     }
                 }
-                .actions { (decisions.undo(&fact.id)) }
+                .actions {
+                    (decisions.report(decision::separated(&fact.statement)))
+                    (decisions.undo(&fact.id))
+                }
             }
         }
     };

@@ -16,6 +16,7 @@ pub(crate) enum Route {
     MembersFile(String),
     SubjectFile(String, SubjectFormat),
     ReceiptFile(String),
+    ReportFile,
     SaveSegment,
     SaveComputed,
     MeasureFile,
@@ -60,6 +61,7 @@ pub(crate) enum Screen {
     Decisions,
     Merges,
     Preview,
+    WrongMerge,
     Sources,
     Doctor,
     Cluster,
@@ -166,6 +168,7 @@ impl Route {
                 Self::SubjectFile(decoded(key), SubjectFormat::Json)
             }
             (false, ["erasures", id, "receipt.json"]) => Self::ReceiptFile(decoded(id)),
+            (false, ["wrong-merge", "report.json"]) => Self::ReportFile,
             (false, segments) => Self::Screen(Screen::of(segments)),
         }
     }
@@ -196,6 +199,7 @@ impl Route {
             Self::Import(ImportStep::Upload) => Cost::Upload,
             Self::Drawing(_)
             | Self::ReceiptFile(_)
+            | Self::ReportFile
             | Self::SaveSegment
             | Self::SaveComputed
             | Self::SaveMeasureSegment
@@ -239,6 +243,7 @@ impl Screen {
             ["review", "decisions"] => Self::Decisions,
             ["review", "merges"] => Self::Merges,
             ["review", "what-if"] => Self::Preview,
+            ["wrong-merge"] => Self::WrongMerge,
             ["sources"] => Self::Sources,
             ["sources", "doctor"] => Self::Doctor,
             ["cluster"] => Self::Cluster,
