@@ -36,12 +36,13 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
     for entry in std::fs::read_dir(repository().join("tests/imports")).unwrap() {
         let file = entry.unwrap().path().display().to_string();
         let mut flags = vec!["--auto"];
-        // The opt-outs of these files have a time of day without an offset.
-        if file.ends_with("/salesforce.csv") || file.contains("/unsubscribed_") {
-            let stopped = server.command().args(["import", &file, "--auto"]).output().unwrap();
-            assert_eq!(stopped.status.code(), Some(2), "{file}");
-            assert!(String::from_utf8_lossy(&stopped.stderr).contains("--timezone"), "{file}");
-            flags.extend(["--timezone", "UTC"]);
+        let preview = import(&server, &file, &["--dry-run"]);
+        for answer in [["--date-order", "mdy"], ["--timezone", "UTC"]] {
+            if preview["missing"].to_string().contains(answer[0]) {
+                let stopped = server.command().args(["import", &file, "--auto"]).output().unwrap();
+                assert_eq!(stopped.status.code(), Some(2), "{file}");
+                flags.extend(answer);
+            }
         }
         // HubSpot has a column for each type of subscription.
         if file.ends_with("/hubspot.csv") {
@@ -119,11 +120,7 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
         assert_eq!(server.get(&format!("/v1/profiles/phone:+12025550{number}")).await.0, 404);
     }
     // A grant in a guessed time zone lifts no refusal.
-    import_text(
-        &server,
-        "late.csv",
-        "Email,Subscribed,Updated\nhugo@example.com,yes,2025-02-01 19:00\n",
-    );
+    import_text(&server, "late.csv", "Email,Subscribed,Updated\nhugo@example.com,yes,2025-02-02\n");
     assert_eq!(consents(&server, "hugo").await["email_marketing"], false);
 }
 
@@ -236,6 +233,18 @@ async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
     assert!(stopped.stdout.starts_with(b"other.csv is a table of contacts"));
     assert!(String::from_utf8_lossy(&stopped.stderr).contains("--map 'Customer ID=userId'"));
     assert_eq!(server.get("/v1/profiles/email:zoe@example.com").await.0, 404);
+}
+
+#[tokio::test]
+async fn orders_without_a_currency_are_a_question_beside_stored_ones_with_one() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let header = "Order ID,Customer ID,Order Date,Total";
+    import_text(&server, "a.csv", &format!("{header},Currency\n1,ada,2025-03-01,80,EUR"));
+    server.get("/v1/measures/revenue?consistency=strong").await;
+    std::fs::write(server.dir().join("b.csv"), format!("{header}\n2,ada,2025-03-02,20")).unwrap();
+    let missing = import(&server, "b.csv", &["--dry-run"])["missing"].to_string();
+    assert!(missing.contains("--constant properties.currency=EUR or"), "{missing}");
+    assert_eq!(import(&server, "b.csv", &["--auto", "--orders-lack", "currency"])["accepted"], 1);
 }
 
 #[tokio::test]

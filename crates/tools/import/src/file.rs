@@ -10,11 +10,12 @@ use encoding_rs::UTF_8;
 
 use crate::error::Error;
 use crate::mail::{Mailbox, mbox};
+use crate::mapping::Target;
 use crate::messages::Lines;
 use crate::proposal::{Proposal, Question, SAMPLE_BYTES, Sample};
 use crate::replay::Replay;
 use crate::settings::{Format, Settings, format_of, has_ending};
-use crate::tables::workbook::LOST_ZEROS;
+use crate::tables::workbook::LostZeros;
 use crate::tables::{Shape, Table, Unpack, is_packed, refuse_parquet};
 use crate::text::{Encoding, Source, guess_encoding, has_utf8, to_utf8};
 use crate::warnings::Warnings;
@@ -46,6 +47,7 @@ struct TableCopy {
     /// The guess for a text that has letters of UTF-8, too. The text is not decoded yet.
     doubted_encoding: Option<Encoding>,
     shape: Shape,
+    lost_zeros: LostZeros,
     /// The warnings that hold for every mapping.
     warnings: Vec<String>,
 }
@@ -64,18 +66,19 @@ impl File {
         }
         refuse_parquet(source.fill_buf()?, &path)?;
         let is_packed = is_packed(source.fill_buf()?);
+        let mut lost_zeros = LostZeros::default();
         if is_packed {
             let (sheet, is_upload) = (settings.sheet.as_deref(), settings.is_upload);
             let unpack =
                 Unpack { sheet, delimiter, is_upload, mapping: &mapping, warnings: &warnings };
-            let (text, name) = unpack.read(source, settings.has_zeros()).map_err(|error| {
+            let table = unpack.read(source, settings.has_zeros()).map_err(|error| {
                 Error::Invalid(format!("cannot read the workbook or archive: {error}"))
             })?;
-            if settings.keeps_zeros.is_none() {
-                refuse_lost_zeros(&warnings)?;
-            }
-            (source, shape.is_sheet) = (text, name.is_none());
-            path = name.map_or(path, Into::into);
+            refuse_lost_zeros(settings, &table.lost_zeros)?;
+            source = table.text;
+            lost_zeros = table.lost_zeros;
+            shape.is_sheet = table.name.is_none();
+            path = table.name.map_or(path, Into::into);
         }
         let given = if shape.is_sheet { Some(UTF_8) } else { encoding };
         let (mut source, named) = to_utf8(source, given)?;
@@ -134,7 +137,16 @@ impl File {
         text.begun = settings.is_upload.then(Instant::now);
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let warnings = warnings.all();
-        let copy = TableCopy { text, name, format, encoding, doubted_encoding, shape, warnings };
+        let copy = TableCopy {
+            text,
+            name,
+            format,
+            encoding,
+            doubted_encoding,
+            shape,
+            lost_zeros,
+            warnings,
+        };
         Self::propose(settings, copy)
     }
 
@@ -191,6 +203,10 @@ impl File {
         copy.warnings.iter().for_each(|text| warnings.add(text));
         let sample = Sample::new(&copy.text, &mut shape, &settings.mapping(), &warnings)?;
         let mut proposal = Proposal::new(sample, &copy.name, settings, &warnings);
+        if settings.keeps_zeros.is_none() {
+            let question = zeros_question(&proposal, &copy.lost_zeros);
+            proposal.questions.extend(question);
+        }
         if let Some(guessed) = copy.doubted_encoding {
             // The names of the columns, and so the other questions, depend on its answer.
             proposal.questions = vec![encoding_question(guessed)];
@@ -266,11 +282,29 @@ fn encoding_question(guessed: Encoding) -> Question {
 }
 
 /// The login `00123` is another customer than `123`, so the user must choose.
-fn refuse_lost_zeros(warnings: &Warnings) -> Result<(), Error> {
-    let Some(loss) = warnings.all().into_iter().find(|text| text.contains(LOST_ZEROS)) else {
+fn refuse_lost_zeros(settings: &Settings, lost: &LostZeros) -> Result<(), Error> {
+    let Some((row, column)) = lost.first.filter(|_| settings.keeps_zeros.is_none()) else {
         return Ok(());
     };
-    Err(Error::Invalid(format!("cannot import without --leading-zeros keep or drop: {loss}")))
+    Err(Error::Invalid(format!(
+        "cannot import without --leading-zeros keep or drop: the number in row {}, column {} has \
+         leading zeros in its format",
+        row + 1,
+        column + 1
+    )))
+}
+
+/// The same doubt about an identifier in a workbook whose formats are not read.
+fn zeros_question(proposal: &Proposal, lost: &LostZeros) -> Option<Question> {
+    let mut columns = lost.doubtful_columns.iter().filter_map(|index| proposal.columns.get(*index));
+    let ids =
+        columns.find(|one| one.target.parse().is_ok_and(|one: Target| one.is_identifier()))?;
+    let reason = format!(
+        "the numbers in `{}` are read without their format; if they show leading zeros, save the \
+         table as xlsx or CSV",
+        ids.key
+    );
+    Some(Question::new(reason).or("they show none", [("--leading-zeros", "drop".to_owned())]))
 }
 
 /// Zero bytes are valid UTF-8, so without this error they would become a part of names and values.

@@ -11,14 +11,16 @@ use zip::write::SimpleFileOptions;
 
 use crate::error::Error;
 use crate::file::File;
+use crate::order_part::OrderPart;
 use crate::settings::{Format, Settings};
 
 fn plain() -> Settings {
     Settings { name: "list.csv".into(), ..Settings::default() }
 }
 
+/// The settings of `--auto`. Most tables of the tests leave out the times of their orders.
 pub(crate) fn proposing() -> Settings {
-    Settings { proposes: true, ..plain() }
+    Settings { proposes: true, orders_lack: vec![OrderPart::Time], ..plain() }
 }
 
 fn open(content: impl AsRef<[u8]>, settings: Settings) -> Result<File, Error> {

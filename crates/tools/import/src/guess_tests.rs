@@ -8,7 +8,7 @@ use rand::prelude::*;
 use serde_json::{Value, json};
 
 use crate::file_tests::proposing;
-use crate::{File, Settings};
+use crate::{File, Kind, Settings};
 
 pub(crate) fn open(table: &str, settings: &Settings) -> File {
     let text = table.replace("TIME", "2025-03-01T10:00:00Z");
@@ -159,6 +159,41 @@ fn money_is_read_or_asked() {
         let found = format!("{} {} {}", sum["orders"], sum["revenue"], sum["refunded"]);
         assert_eq!(found.replace('"', ""), expected, "{table}");
     }
+}
+
+#[test]
+fn an_order_that_lacks_a_part_is_a_question() {
+    for (table, answer) in [
+        ("Email,Order Total,Order Date\na@b.c,5,TIME", "id"),
+        ("Order ID,Email,Total\n1,a@b.c,5", "time"),
+        ("Order ID,Email,Total,Foo\n1,a@b.c,5,TIME", "time"),
+        ("user_id,event_type,revenue\nu,purchase,5", "time"),
+        ("Order ID,Email,Order Date\n1,a@b.c,TIME", "amount"),
+        ("Order ID,Email,Total,Order Date\n1,a@b.c,5,TIME\n2,a@b.c,,TIME", "amount"),
+        ("Order ID,Email,Total,Order Date\n1,a@b.c,5 EUR,TIME\n2,a@b.c,6,TIME", "currency"),
+    ] {
+        let kind = Some(if table.contains("Order") { Kind::Orders } else { Kind::Events });
+        let mut settings = Settings { kind, orders_lack: Vec::new(), ..proposing() };
+        let file = open(table, &settings);
+        let [question] = file.questions() else { panic!("{table}: {:?}", file.questions()) };
+        let flags = &question.choices.last().unwrap().flags;
+        assert_eq!(flags.last(), Some(&("--orders-lack", answer.to_owned())), "{table}");
+        flags.iter().for_each(|flag| settings.answer(flag).unwrap());
+        assert!(open(table, &settings).questions().is_empty(), "{table}");
+    }
+}
+
+#[test]
+fn a_time_of_day_without_an_offset_is_a_question_unless_it_is_a_mere_detail() {
+    for table in [
+        "Order ID,Email,Total,Order Date\n1,a@b.c,5,WHEN",
+        "Email,City,Updated\na@b.c,Bern,WHEN",
+        "Ticket ID,Email,Subject,Created\n1,a@b.c,Late,WHEN",
+    ] {
+        answered(&table.replace("WHEN", "2025-06-01 23:30"), &["--timezone"]);
+        answered(&table.replace("WHEN", "2025-06-01"), &[]);
+    }
+    answered("Email,Name,Last order\na@b.c,Ada,2025-06-01 23:30", &[]);
 }
 
 #[test]

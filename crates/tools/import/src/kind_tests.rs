@@ -224,7 +224,7 @@ fn a_sent_mail_can_have_its_name_in_the_event() {
 #[test]
 fn a_discount_is_not_offered_as_the_amount() {
     let table = "order_id,customer_id,quantity,discount_rate\n1,7,2,0.10\n2,8,1,0.05";
-    assert_eq!(effect(table, &[])["orders"]["XXX"]["revenue"], "0.00");
+    assert_eq!(effect(table, &["--orders-lack"])["orders"]["XXX"]["revenue"], "0.00");
 }
 
 #[test]

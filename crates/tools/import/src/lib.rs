@@ -59,6 +59,7 @@ mod mapping;
 mod messages;
 #[cfg(test)]
 mod opt_out_tests;
+mod order_part;
 mod preview;
 mod proposal;
 mod replay;
@@ -78,6 +79,7 @@ pub use error::Error;
 pub use file::File;
 pub use mapping::{Assignment, Formats, Kind};
 pub use messages::{Entry, Exported, Item, Lines, Reject, Restored};
+pub use order_part::OrderPart;
 pub use preview::Preview;
 pub use proposal::{Choice, MappedColumn, Proposal, Question};
 pub use settings::{Flag, Format, Settings};

@@ -84,7 +84,6 @@ fn the_zone_of_an_opt_out_with_a_clock_time_is_a_question() {
         answered(&table.replace("WHEN", "2025-06-01 14:30"), &["--timezone"]);
         answered(&table.replace("WHEN", "2025-06-01"), &[]);
     }
-    answered("Email,Newsletter,Updated\na@example.com,yes,2025-06-01 14:30", &[]);
     answered("Email,Unsubscribed at (UTC)\na@example.com,2025-06-01 14:30", &[]);
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use acquaint_mail::Company;
 
 use crate::mapping::{Assignment, Formats, Kind, Mapping};
+use crate::order_part::OrderPart;
 use crate::snapshot::{Missing, SnapshotName};
 use crate::text::{Encoding, encoding_of};
 use crate::values::numbers::Decimal;
@@ -50,6 +51,8 @@ pub struct Settings {
     pub new_purposes: Vec<String>,
     /// The columns whose ids keep their target, though stored customers have them in another way.
     pub new_ids: Vec<String>,
+    /// The parts that the orders lack, as the user has confirmed.
+    pub orders_lack: Vec<OrderPart>,
     /// The addresses and the domains of the company in mails.
     pub company: Vec<String>,
     /// The senders of mails who are one customer each, whatever their `Reply-To`.
@@ -82,6 +85,8 @@ impl Settings {
             ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
             ("--new-purpose", _) => self.new_purposes.push(value.clone()),
             ("--new-ids", _) => self.new_ids.push(value.clone()),
+            ("--orders-lack", _) => self.orders_lack.push(value.parse()?),
+            ("--leading-zeros", "drop") => self.keeps_zeros = Some(false),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
             ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),
             ("--encoding", _) => self.encoding = Some(encoding_of(value)?),

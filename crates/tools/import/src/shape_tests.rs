@@ -155,7 +155,7 @@ fn rows_that_can_be_one_order_raise_the_question_of_its_id() {
     let orders = |table: &str, answers| effect(table, answers)["orders"]["XXX"]["orders"].clone();
     assert_eq!(orders(&table(["71", "71", "72"]), &["order_id"]), 2);
     assert_eq!(orders(&table(["71", "71", "72"]), &["properties.zq"]), 3);
-    assert_eq!(orders(&table(["S1", "S1", "S1"]), &[]), 3, "the id of a shop");
+    assert_eq!(orders(&table(["S1", "S1", "S1"]), &["--orders-lack"]), 3, "the id of a shop");
     assert_eq!(orders(&table(["A1", "A2", "A3"]), &["zq=properties.order_id"]), 3);
     let french = "id_commande,id_client,quantite,montant,date_commande,statut\n\
                   1,7,1,5,TIME,livré\n1,7,1,6,TIME,livré\n2,7,1,8,TIME,en_cours\n3,8,1,9,TIME,retourné";

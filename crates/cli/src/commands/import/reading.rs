@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use acquaint_import::snapshot::{Missing, SnapshotName};
-use acquaint_import::{Assignment, Dates, Decimal, Formats, Kind, Settings, time_zone};
+use acquaint_import::{Assignment, Dates, Decimal, Formats, Kind, OrderPart, Settings, time_zone};
 use clap::Args;
 use jiff::tz::TimeZone;
 
@@ -56,6 +56,10 @@ pub(super) struct Reading {
     /// another kind of identifier or as a trait; repeatable
     #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
     new_ids: Vec<String>,
+    /// CSV: part that the orders lack, which is no mistake: id, time, amount or currency;
+    /// repeatable
+    #[arg(long, value_name = "PART", value_delimiter = ',')]
+    orders_lack: Vec<OrderPart>,
     /// CSV: value of a column that is read as another one, for example "Status:lost=cancelled";
     /// repeatable
     #[arg(long = "value", value_name = "COLUMN:VALUE=NEW", allow_hyphen_values = true, value_parser = Assignment::of_column)]
@@ -127,6 +131,7 @@ impl Reading {
             is_upload: false,
             new_purposes: self.new_purposes.clone(),
             new_ids: self.new_ids.clone(),
+            orders_lack: self.orders_lack.clone(),
             map: self.map.clone(),
             constants: self.constants.clone(),
             formats: Formats {

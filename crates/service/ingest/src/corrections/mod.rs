@@ -27,11 +27,12 @@ use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, Interaction, MessageId};
 
-pub(crate) use self::table_row::TableRow;
 use self::table_row::{CORRECTION, Subject};
 use crate::ingest::Messages;
 use crate::normalize::Origin;
 use crate::{Ingest, IngestOptions};
+
+pub(crate) use self::table_row::TableRow;
 
 /// The outcome of the comparison of a row.
 enum Outcome {

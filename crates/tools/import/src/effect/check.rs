@@ -1,10 +1,14 @@
-//! The guesses of a proposal that only the workspace can confirm: logins, purposes and the zone.
+//! The guesses of a proposal that only the workspace can confirm, such as logins and the zone.
 
-use acquaint_api::Service;
+use acquaint_api::experience::MeasureQuery;
+use acquaint_api::{ReadOptions, Service};
+use acquaint_profile::Currency;
 
 use super::{Tally, targets};
 use crate::error::Error;
 use crate::file::File;
+use crate::mapping::Kind;
+use crate::order_part::OrderPart;
 use crate::proposal::Question;
 
 /// The messages whose customers are looked up.
@@ -17,6 +21,7 @@ impl File {
             self.check_logins(service).await?;
             self.check_purposes(service).await?;
             self.check_zone(service).await;
+            self.check_currency(service).await;
         }
         if let Some(proposal) = &mut self.proposal {
             let confirmed = &self.settings.new_ids;
@@ -29,20 +34,47 @@ impl File {
         Ok(())
     }
 
-    /// Adds a question if UTC is assumed, and the workspace has another zone: west of Greenwich,
-    /// an order of 1 March would count for February.
+    /// Adds a question if the days are read in UTC, and the workspace can have another zone: west
+    /// of Greenwich, an order of 1 March would count for February.
     async fn check_zone(&mut self, service: &dyn Service) {
         let Some(proposal) = self.proposal.as_mut().filter(|one| one.assumes_zone) else { return };
-        // The warning on the assumption stays if the token cannot read the settings.
-        let Ok(experience) = service.experience().await else { return };
-        if let Some(zone) = experience.settings["time_zone"].as_str().filter(|zone| *zone != "UTC")
-        {
-            let reason = format!("the times have no offset, and the workspace is in `{zone}`");
-            let question = Question::new(reason)
-                .or(format!("`{zone}`"), [("--timezone", zone.to_owned())])
-                .or("UTC", [("--timezone", "UTC".to_owned())]);
-            proposal.questions.push(question.or_text("--timezone", "", "ZONE"));
-        }
+        let question = match service.experience().await {
+            Ok(experience) => {
+                let zone = experience.settings["time_zone"].as_str();
+                let Some(zone) = zone.filter(|zone| *zone != "UTC") else { return };
+                Question::new(format!("the times have no offset, and the workspace is in `{zone}`"))
+                    .or(format!("`{zone}`"), [("--timezone", zone.to_owned())])
+            }
+            Err(error) if proposal.kind.is_some_and(Kind::has_money) => Question::new(format!(
+                "the times have no offset, and the zone of the workspace is unknown: {error}"
+            )),
+            Err(_) => return,
+        };
+        let question = question.or("UTC", [("--timezone", "UTC".to_owned())]);
+        proposal.questions.push(question.or_text("--timezone", "", "ZONE"));
+    }
+
+    /// Adds a question if the orders have no currency, and the stored ones have. No sum of that
+    /// currency would include them.
+    async fn check_currency(&mut self, service: &dyn Service) {
+        let Some(proposal) = self.proposal.as_mut().filter(|one| one.lacks_currency) else {
+            return;
+        };
+        let (query, at) = (MeasureQuery::default(), ReadOptions::default());
+        // The warning stays if the token cannot read the revenue.
+        let Ok(revenue) = service.measure("revenue", &query, &at).await else { return };
+        let mut codes = revenue.measured_in.into_iter().chain(revenue.also_in);
+        let Some(code) = codes.find(|code| Currency::parse(code) != Some(Currency::NONE)) else {
+            return;
+        };
+        let reason = format!("the orders have no currency, but stored ones are in `{code}`");
+        let question = Question::new(reason)
+            .or(
+                format!("they are in `{code}`"),
+                [("--constant", format!("properties.currency={code}"))],
+            )
+            .or_currency();
+        proposal.questions.push(question.or("they have none", [OrderPart::Currency.flag()]));
     }
 
     /// Adds a question if the guessed logins are those of other people.

@@ -6,6 +6,7 @@ use super::Planner;
 use super::question::{Question, map, skip};
 use super::sample::{Column, is_date, number};
 use crate::mapping::{Kind, Target, WORDS, boolean, comparable, member};
+use crate::order_part::OrderPart;
 use crate::settings::Flag;
 use crate::values::cells;
 
@@ -133,10 +134,25 @@ impl<'a> Planner<'a> {
             dated = vec![earliest];
         }
         let rows = self.kind.name();
+        let undated =
+            format!("the {rows} have no time, and count for today: map a column to timestamp");
         match dated[..] {
-            [] => self.warnings.add(&format!(
-                "the {rows} have no time, and count for today: map a column to timestamp"
-            )),
+            [] if self.has_orders() => {
+                self.ask_if_lacking(
+                    OrderPart::Time,
+                    Question::new(undated),
+                    "they count for today",
+                );
+            }
+            // The only date can be that of a delivery or a sign-up.
+            [(_, column)] if self.has_orders() => {
+                let question =
+                    Question::new(format!("no column is certain to be the time of the {rows}"));
+                let flags = [self.as_plain(column), OrderPart::Time.flag()];
+                let question = question.or_columns(&dated, "timestamp");
+                self.questions.push(question.or("they count for today", flags));
+            }
+            [] => self.warnings.add(&undated),
             // The only date of a ticket can be that of the purchase.
             [(_, column)] if self.kind == Kind::Tickets => {
                 let question = Question::new("no column is certain to be the time of the opening");
@@ -159,9 +175,9 @@ impl<'a> Planner<'a> {
 
     /// An order without a time would be revenue of today.
     fn check_undated(&mut self, times: &Column) {
-        let is_guess = self.kind.has_money() && self.guessed("timestamp").is_some();
+        let is_guess = self.has_orders() && self.guessed("timestamp").is_some();
         let Some(line) = self.first_gap(times).filter(|_| is_guess) else {
-            return self.warn_of_gap(times, "count for today");
+            return self.warn_of_gap(times);
         };
         let mut question = Question::new(format!("`{}` has no value in line {line}", times.name))
             .or("such orders count for today", [map(times, "timestamp")]);
@@ -173,16 +189,16 @@ impl<'a> Planner<'a> {
         self.questions.push(question);
     }
 
-    pub(super) fn warn_of_gap(&self, column: &Column, consequence: &str) {
+    fn warn_of_gap(&self, column: &Column) {
         if let Some(line) = self.first_gap(column) {
             let name = &column.name;
             self.warnings
-                .add(&format!("`{name}` has no value in line {line}: such rows {consequence}"));
+                .add(&format!("`{name}` has no value in line {line}: such rows count for today"));
         }
     }
 
     /// The first row that lacks a value, also in the other rows of its order.
-    fn first_gap(&self, column: &Column) -> Option<u64> {
+    pub(super) fn first_gap(&self, column: &Column) -> Option<u64> {
         let is_filled = |line: &u64| column.at(*line).is_some();
         let filled_orders = self.orders.iter().filter(|lines| lines.iter().any(is_filled));
         let covered: HashSet<&u64> = filled_orders.flatten().collect();

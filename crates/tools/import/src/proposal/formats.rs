@@ -150,10 +150,8 @@ impl<'a> Planner<'a> {
             {
                 let reason =
                     format!("the dates in `{name}`, such as `{value}`, show no single order");
-                let is_optional = target.is_free()
-                    || self.kind == Kind::Contacts
-                        && self.targets[*index].as_deref() == Some("timestamp");
-                if self.layouts.first().is_system && is_optional && !self.is_given[*index] {
+                // Without its time, an old row would replace newer traits.
+                if self.layouts.first().is_system && target.is_free() && !self.is_given[*index] {
                     self.warnings.add(&format!(
                         "dates stay text without --date-order dmy or --date-order mdy: {reason}"
                     ));
@@ -203,39 +201,31 @@ impl<'a> Planner<'a> {
             self.formats.dates.zone = Some(TimeZone::UTC);
             return false;
         }
-        let reason = format!("the times in `{}` have no offset", first.name);
-        // In another zone, a second import would count events without an id again.
-        let is_repeatable = self.kind == Kind::Contacts
-            || ["properties.order_id", "properties.ticket_id", "messageId"]
-                .iter()
-                .any(|id| self.has(id));
-        let has_clock =
-            |column: &Column| column.values().filter(is_local).any(|one| one.contains(':'));
-        // Some hours change neither the order of a chat nor the plan of a customer.
-        let is_harmless = matches!(self.kind, Kind::Conversations | Kind::Subscriptions)
-            || self.kind == Kind::Mailings && !self.has_opt_outs();
-        let counts_again =
-            !is_repeatable && !is_harmless && self.column("timestamp").is_some_and(has_clock);
-        // They can decide between an opt-out and a grant.
-        let of_opt_outs = columns.iter().find(|(_, column, target)| {
-            has_clock(column) && !names_utc(column) && self.dates_opt_out(target)
-        });
-        if counts_again || of_opt_outs.is_some() {
-            let reason = of_opt_outs.map_or(reason, |(_, column, _)| {
-                format!("the times of opt-outs in `{}` have no offset", column.name)
-            });
+        // Some hours decide between an opt-out and a grant, between two values of a trait, and on
+        // the day of an order. In another zone, a second import would also count events again.
+        let needs_zone = |column: &Column, target: &Target| {
+            // A snapshot ignores the times of its rows.
+            let is_ignored = target.is_free() || self.is_snapshot && target.is_at(&["timestamp"]);
+            let has_clock = column.values().filter(is_local).any(|one| one.contains(':'));
+            has_clock && !is_ignored && !names_utc(column)
+        };
+        if let Some((_, column, _)) =
+            columns.iter().find(|(_, one, target)| needs_zone(one, target))
+        {
+            let reason = format!("the times in `{}` have no offset", column.name);
             let question = Question::new(reason).or("UTC", [("--timezone", "UTC".to_owned())]);
             self.questions.push(question.or_text("--timezone", "", "ZONE"));
             return false;
         }
-        let advice = if is_harmless { "; undo this import before one in another zone" } else { "" };
         let has_opt_outs = columns.iter().any(|(_, _, target)| self.dates_opt_out(target));
         let advice = match has_opt_outs {
             true => "; an opt-out counts when its day has ended in every zone",
-            false => advice,
+            false => "",
         };
         self.warnings.add(&format!(
-            "UTC is assumed without --timezone, for example --timezone Europe/Berlin: {reason}{advice}"
+            "UTC is assumed without --timezone, for example --timezone Europe/Berlin: the times in \
+             `{}` have no offset{advice}",
+            first.name
         ));
         // An alias of the workspace can make an opt-out of any event.
         let may_have_opt_outs = has_opt_outs || matches!(self.kind, Kind::Events | Kind::Mailings);

@@ -31,6 +31,7 @@ mod unread_money;
 
 use self::sample::Column;
 use crate::mapping::{Assignment, Formats, Kind, Layouts, Mapping, Target};
+use crate::order_part::OrderPart;
 use crate::settings::Settings;
 use crate::tables::{is_address, kept_rows};
 use crate::values::Dates;
@@ -66,8 +67,10 @@ pub struct Proposal {
     pub(crate) ids: Vec<IdColumn>,
     /// Whether the first question is which column identifies the customer.
     pub(crate) lacks_identifier: bool,
-    /// Whether the events get their times from a zone that nobody has named.
+    /// Whether the days of the events are those of UTC, which nobody has named.
     pub(crate) assumes_zone: bool,
+    /// Whether the orders have no currency, and the user has not confirmed that.
+    pub(crate) lacks_currency: bool,
 }
 
 /// A column with its target.
@@ -101,6 +104,8 @@ struct Planner<'a> {
     /// The evidence against that assumption.
     doubt: Option<String>,
     is_snapshot: bool,
+    orders_lack: Vec<OrderPart>,
+    lacks_currency: bool,
     /// The lines of each order that has several, without credits.
     orders: Vec<Vec<u64>>,
     /// By column.
@@ -145,6 +150,8 @@ impl Proposal {
             is_kind_assumed: given_kind.is_none() && kinds == [Kind::Contacts],
             doubt: None,
             is_snapshot: settings.snapshot.is_some(),
+            orders_lack: settings.orders_lack.clone(),
+            lacks_currency: false,
             is_given: targets.iter().map(Option::is_some).collect(),
             taken: Vec::new(),
             orders: Vec::new(),
@@ -309,7 +316,7 @@ impl<'a> Planner<'a> {
             Some(Assignment::new(&column.key, &target.filter(|_| !is_given)?))
         });
         let assumes_zone = is_zone_guessed && self.kind != Kind::Contacts;
-        let Self { constants, formats, questions, .. } = self;
+        let Self { constants, formats, questions, lacks_currency, .. } = self;
         Proposal {
             kind,
             layout,
@@ -322,6 +329,7 @@ impl<'a> Planner<'a> {
             ids,
             lacks_identifier,
             assumes_zone,
+            lacks_currency,
         }
     }
 }

@@ -10,6 +10,7 @@ use super::sample::{Column, number};
 use super::totals::{self, OF_ITEM, OF_ORDER};
 use crate::mapping::orders::{ORDER_EVENT, REFUND_EVENT};
 use crate::mapping::{Kind, WORDS, member};
+use crate::order_part::OrderPart;
 use crate::values::cells::is_missing;
 use crate::values::numbers::currency;
 use crate::warnings::excerpt;
@@ -45,19 +46,54 @@ impl<'a> Planner<'a> {
             Some(amount) => {
                 self.check_unit(amount);
                 self.check_sign(amount);
-                self.warn_of_gap(amount, "have no amount");
+                self.check_empty_amounts(amount);
                 self.check_currency(amount);
             }
-            None if !self.questions.is_empty() => {}
-            None => self
-                .warnings
-                .add("the orders have no amount: map a column to properties.revenue:number"),
+            // A refund needs no total of its order.
+            None if !self.questions.is_empty() || self.has_only_refunds() => {}
+            None => {
+                let reason = "the orders have no amount: map a column to properties.revenue:number";
+                self.ask_if_lacking(OrderPart::Amount, Question::new(reason), "they count with 0");
+            }
         }
         self.constant("event", ORDER_EVENT);
         if !self.has("item.") && !self.has("order.") && !self.orders.is_empty() {
             // It joins the rows of an order, so that different totals are noticed.
             self.constant("order.outcome", "counted");
         }
+    }
+
+    /// Adds a question with this confirmation as its last choice, unless the user has given it.
+    pub(super) fn ask_if_lacking(&mut self, part: OrderPart, question: Question, label: &str) {
+        if !self.orders_lack.contains(&part) {
+            self.questions.push(question.or(label, [part.flag()]));
+        }
+    }
+
+    /// Whether some rows become orders, also in a table of events.
+    pub(super) fn has_orders(&self) -> bool {
+        let Some(events) = self.column("event").filter(|_| !self.kind.has_money()) else {
+            return self.kind.has_money();
+        };
+        let mut values = events.values();
+        values.any(|one| self.formats.replacement(&events.key, one).unwrap_or(one) == ORDER_EVENT)
+    }
+
+    fn has_only_refunds(&self) -> bool {
+        self.constants.iter().any(|one| one.target() == REFUND_EVENT)
+    }
+
+    fn check_empty_amounts(&mut self, amount: &Column) {
+        // An order without a total has the sum of its items.
+        let has_other = AMOUNTS.iter().filter(|target| self.has(target)).count() > 1;
+        let Some(line) = self.first_gap(amount).filter(|_| !has_other) else { return };
+        let mut question = Question::new(format!("`{}` has no value in line {line}", amount.name));
+        // The further rows of an order need no amount of their own.
+        if self.orders.is_empty() {
+            let flags = [skip(amount, ""), OrderPart::Amount.flag()];
+            question = question.or("leave such rows out", flags);
+        }
+        self.ask_if_lacking(OrderPart::Amount, question, "such orders count with 0");
     }
 
     pub(super) fn amount(&self) -> Option<&'a Column> {
@@ -122,7 +158,8 @@ impl<'a> Planner<'a> {
             }
         }
         let plain = candidates.iter().map(|(_, column)| self.as_plain(column));
-        self.questions.push(question.or("the orders have no amount", plain));
+        let flags = plain.chain([OrderPart::Amount.flag()]);
+        self.questions.push(question.or("the orders have no amount", flags));
     }
 
     /// Payment providers count in cents.
@@ -179,7 +216,7 @@ impl<'a> Planner<'a> {
             .iter()
             .filter(|(line, id)| WORDS.patterns.credit_id.is_in(id) && !is_negative(*line));
         let credits = BTreeSet::from_iter(credits.map(|(_, id)| id.as_str()));
-        let has_refunds = self.constants.iter().any(|one| one.target() == REFUND_EVENT);
+        let has_refunds = self.has_only_refunds();
         let Some(first) = credits.first().filter(|_| !has_refunds && !self.has("order.outcome"))
         else {
             return;
@@ -229,13 +266,15 @@ impl<'a> Planner<'a> {
         let odd = amount.values().find(|one| currency(one).is_none());
         let Some(odd) = odd.filter(|_| !self.has("properties.currency")) else { return };
         if amount.values().any(|one| currency(one).is_some()) {
-            self.warnings
-                .add(&format!("`{}` names no currency: such orders have none", excerpt(odd)));
-        } else {
-            self.warnings.add(
-                "the orders have no currency: add, for example, --constant properties.currency=USD",
-            );
+            let reason = format!("`{}` names no currency, but other amounts do", excerpt(odd));
+            let question = Question::new(reason).or_currency();
+            return self.ask_if_lacking(OrderPart::Currency, question, "such orders have none");
         }
+        // Only the workspace shows whether that parts them from other orders.
+        self.lacks_currency = !self.orders_lack.contains(&OrderPart::Currency);
+        self.warnings.add(
+            "the orders have no currency: add, for example, --constant properties.currency=USD",
+        );
     }
 
     /// Orders with `Euro` would be in no total of `EUR`.

@@ -108,6 +108,17 @@ impl Question {
         self
     }
 
+    /// Adds the choice of a currency that the user names for the whole table.
+    pub(crate) fn or_currency(mut self) -> Self {
+        self.choices.push(Choice {
+            label: "the orders have the currency whose code you type".to_owned(),
+            flags: vec![constant("properties.currency", "")],
+            blank: Some("CODE"),
+            value: None,
+        });
+        self
+    }
+
     /// Adds a choice whose flag the user completes.
     pub(crate) fn or_text(mut self, flag: &'static str, start: &str, blank: &'static str) -> Self {
         let label = "another one, which you type".to_owned();

@@ -1,12 +1,14 @@
 //! The id of the orders, if no name shows it.
 //!
-//! Without an id each row is an order. That is a question if the rows of some column's value have
-//! one customer and one time, as the items of an order do, or if a column has an id for each row.
+//! Without an id each row is an order, also if another source has sent it, so that is a question.
+//! It offers a column whose equal values have one customer and one time, as the items of an order
+//! do, or else one with an id for each row.
 
 use std::collections::HashMap;
 
 use super::contacts::is_identifier;
 use crate::mapping::{Target, WORDS, member};
+use crate::order_part::OrderPart;
 use crate::proposal::question::{Question, map};
 use crate::proposal::sample::Column;
 use crate::proposal::{Planner, path};
@@ -26,10 +28,15 @@ impl Planner<'_> {
             false => ids.retain(|(_, column)| column.has_row_ids()),
         }
         if ids.is_empty() {
-            return self.warnings.add(&format!(
+            let question = Question::new(format!(
                 "the orders have no id, so each row is one, also if another source has sent it: \
                  map a column to {ORDER_ID}"
             ));
+            return self.ask_if_lacking(
+                OrderPart::Id,
+                question,
+                "no other source has these orders",
+            );
         }
         // Under their own names, the columns give the messages of an import without the question.
         let plain = ids.iter().map(|(_, column)| {
@@ -37,7 +44,7 @@ impl Planner<'_> {
         });
         let question = Question::new("no column is certain to be the id of the order")
             .or_columns(&ids, ORDER_ID)
-            .or("each row is an order of its own", plain);
+            .or("each row is an order of its own", plain.chain([OrderPart::Id.flag()]));
         // The questions on amounts depend on its answer.
         self.questions.insert(0, question);
     }

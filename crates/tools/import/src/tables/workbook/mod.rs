@@ -18,7 +18,8 @@ use tempfile::SpooledTempFile;
 use zip::ZipArchive;
 
 use self::parts::Parts;
-use self::sheet_text::SheetText;
+pub(crate) use self::sheet_text::LostZeros;
+use self::sheet_text::{Sheet, SheetText};
 use super::table::{Shape, Table};
 use crate::disk_map::{of_spool, spool};
 use crate::mapping::Mapping;
@@ -37,8 +38,6 @@ const SHEETS_MAX: usize = 8;
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// The start of an `.xls` file, and of a workbook with a password.
 const COMPOUND_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
-/// The words in the warning on a column whose numbers have lost their zeros.
-pub(crate) const LOST_ZEROS: &str = "is read without the leading zeros of its number format";
 
 /// The reason for which a file cannot be read. Only its text is reported.
 pub(super) type Reason = Box<dyn std::error::Error>;
@@ -57,14 +56,17 @@ pub(crate) struct Unpack<'a> {
     pub(crate) warnings: &'a Warnings,
 }
 
+/// The table in a workbook or an archive.
+pub(crate) struct Unpacked {
+    pub(crate) text: Source,
+    /// The name of the file, if it is from an archive.
+    pub(crate) name: Option<String>,
+    pub(crate) lost_zeros: LostZeros,
+}
+
 impl Unpack<'_> {
-    /// The text, and the name of the file if it is from an archive.
     /// With `keeps_zeros`, a number has the leading zeros of its format.
-    pub(crate) fn read(
-        &self,
-        source: Source,
-        keeps_zeros: bool,
-    ) -> Result<(Source, Option<String>), Reason> {
+    pub(crate) fn read(&self, source: Source, keeps_zeros: bool) -> Result<Unpacked, Reason> {
         let (mut bytes, bytes_max) = (Vec::new(), self.bytes_max());
         source.take(bytes_max + 1).read_to_end(&mut bytes)?;
         check_size(bytes.len() as u64, bytes_max)?;
@@ -93,7 +95,8 @@ impl Unpack<'_> {
                 let (name, index) = tables.swap_remove(0);
                 let mut text = spool();
                 io::copy(&mut archive.by_index(index)?, &mut text).map_err(of_spool)?;
-                return Ok((from_start(text)?, Some(name)));
+                let lost_zeros = LostZeros::default();
+                return Ok(Unpacked { text: from_start(text)?, name: Some(name), lost_zeros });
             }
             for index in 0..archive.len() {
                 let part = archive.by_index(index)?;
@@ -101,7 +104,8 @@ impl Unpack<'_> {
                 parts.examine(&name, BufReader::new(part))?;
             }
         }
-        Ok((from_start(self.best_sheet(&bytes, &parts, keeps_zeros)?)?, None))
+        let Sheet { text, lost_zeros } = self.best_sheet(&bytes, &parts, keeps_zeros)?;
+        Ok(Unpacked { text: from_start(text)?, name: None, lost_zeros })
     }
 
     fn bytes_max(&self) -> u64 {
@@ -120,12 +124,7 @@ impl Unpack<'_> {
     }
 
     /// The first visible sheet with an identifier, otherwise the first with a value.
-    fn best_sheet(
-        &self,
-        bytes: &[u8],
-        parts: &Parts,
-        keeps_zeros: bool,
-    ) -> Result<SpooledTempFile, Reason> {
+    fn best_sheet(&self, bytes: &[u8], parts: &Parts, keeps_zeros: bool) -> Result<Sheet, Reason> {
         let mut book = if self.is_upload { cells::open_xlsx(bytes)? } else { cells::open(bytes)? };
         let sheets = book.sheets_metadata().iter().filter(|sheet| {
             sheet.typ == SheetType::WorkSheet
@@ -162,8 +161,13 @@ impl Unpack<'_> {
             self.warnings
                 .add(&format!("only the sheet `{name}` is read; --sheet selects from {names}"));
         }
-        sheet.warnings.iter().for_each(|warning| self.warnings.add(warning));
-        Ok(sheet.text)
+        if !sheet.lost_zeros.doubtful_columns.is_empty() {
+            self.warnings.add(
+                "number formats are read only from xlsx files; if ids or postal codes show leading \
+                 zeros, save the table as CSV",
+            );
+        }
+        Ok(sheet)
     }
 }
 

@@ -1,10 +1,9 @@
 //! The cells of a sheet as CSV in a temporary file.
 //!
 //! - Numbers have the 15 digits that a spreadsheet shows. No row is shorter than one above it.
-//! - Derived ids depend on these texts. Leading zeros are therefore kept only on request, and are
-//!   otherwise warned of.
+//! - Derived ids depend on these texts. Leading zeros are therefore kept only on request.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use calamine::{Data, ExcelDateTime, ExcelDateTimeType};
 use jiff::SignedDuration;
@@ -13,7 +12,7 @@ use tempfile::SpooledTempFile;
 
 use super::parts::check_number;
 use super::zeros::ZeroFormat;
-use super::{CELLS_MAX, LOST_ZEROS, Reason, check_size};
+use super::{CELLS_MAX, Reason, check_size};
 use crate::disk_map::{of_spool, spool};
 use crate::tables::missing_results;
 use crate::values::numbers::Decimal;
@@ -23,12 +22,21 @@ const COLUMNS_MAX: u64 = 16_384;
 const DAY_SECONDS: f64 = 86_400.0;
 
 /// The row and the column of a cell, from 0.
-pub(super) type Position = (u32, u32);
+pub(crate) type Position = (u32, u32);
 
 /// A sheet as text.
 pub(super) struct Sheet {
     pub(super) text: SpooledTempFile,
-    pub(super) warnings: Vec<String>,
+    pub(super) lost_zeros: LostZeros,
+}
+
+/// The numbers of a sheet whose text lacks the leading zeros that their format shows.
+#[derive(Clone, Default)]
+pub(crate) struct LostZeros {
+    /// The first one that is known.
+    pub(crate) first: Option<Position>,
+    /// The columns with whole numbers whose format is unknown.
+    pub(crate) doubtful_columns: BTreeSet<usize>,
 }
 
 /// Writes cells as rows.
@@ -41,10 +49,7 @@ pub(super) struct SheetText {
     bytes: u64,
     bytes_max: u64,
     filled_cells: u64,
-    /// By column, the first row whose leading zeros were left out.
-    lost_zeros: BTreeMap<u32, u32>,
-    /// Whether the format of a whole number is unknown.
-    may_have_lost_zeros: bool,
+    lost_zeros: LostZeros,
 }
 
 impl SheetText {
@@ -65,8 +70,7 @@ impl SheetText {
             bytes: 0,
             bytes_max,
             filled_cells: 0,
-            lost_zeros: BTreeMap::new(),
-            may_have_lost_zeros: false,
+            lost_zeros: LostZeros::default(),
         }
     }
 
@@ -80,10 +84,7 @@ impl SheetText {
         let shown = format.and_then(|format| Some(format.show(text.parse().ok()?)));
         match shown.filter(|shown| *shown != text) {
             Some(shown) if self.keeps_zeros => return self.put_text(position, shown),
-            Some(_) => {
-                let (row, column) = position;
-                self.lost_zeros.entry(column).or_insert(row);
-            }
+            Some(_) => self.lost_zeros.first = self.lost_zeros.first.or(Some(position)),
             None => {}
         }
         self.put_text(position, text)
@@ -94,10 +95,11 @@ impl SheetText {
         position: Position,
         value: &Data,
     ) -> Result<(), Reason> {
-        self.may_have_lost_zeros |= match value {
+        let is_whole = match value {
             Data::Float(number) => number.fract() == 0.0,
             other => matches!(other, Data::Int(_)),
         };
+        self.lost_zeros.doubtful_columns.extend(is_whole.then_some(position.1 as usize));
         self.put(position, value, None)
     }
 
@@ -107,20 +109,8 @@ impl SheetText {
 
     pub(super) fn finish(mut self) -> Result<Sheet, Reason> {
         self.end_row()?;
-        let lost = self.lost_zeros.iter().map(|(column, row)| {
-            let (column, row) = (column + 1, row + 1);
-            format!(
-                "column {column} {LOST_ZEROS}, first in row {row}; --leading-zeros keep reads them"
-            )
-        });
-        let mut warnings: Vec<String> = lost.collect();
-        if self.may_have_lost_zeros {
-            let warning = "number formats are read only from xlsx files; if ids or postal codes \
-                           show leading zeros, save the table as CSV";
-            warnings.push(warning.to_owned());
-        }
         let text = self.writer.into_inner().map_err(|error| of_spool(error.into_error()))?;
-        Ok(Sheet { text, warnings })
+        Ok(Sheet { text, lost_zeros: self.lost_zeros })
     }
 
     fn put_text(&mut self, (row, column): Position, text: String) -> Result<(), Reason> {

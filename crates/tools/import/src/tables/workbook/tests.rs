@@ -57,7 +57,7 @@ fn read(book: &[u8], target: &str, keeps_zeros: bool) -> Result<Vec<String>, Rea
         mapping: &mapping,
         warnings: &warnings,
     };
-    let (text, _) = unpack.read(Box::new(Cursor::new(book.to_vec())), keeps_zeros)?;
+    let text = unpack.read(Box::new(Cursor::new(book.to_vec())), keeps_zeros)?.text;
     let shape = Shape { is_sheet: true, ..Shape::default() };
     let mut table = Table::open(text, shape, &mapping, warnings.clone())?;
     let mut rows = Vec::new();
@@ -72,7 +72,7 @@ fn rows(book: &[u8]) -> Vec<String> {
 }
 
 #[test]
-fn leading_zeros_are_kept_or_warned_of() {
+fn leading_zeros_are_kept_or_dropped_on_request() {
     let code = r#"<c s="1"><f>A1</f><v>2139</v></c>"#;
     let book =
         xlsx("", &[("a", "<c><v>7</v></c>"), ("b", code), ("c", r#"<c s="1"><v>1.5</v></c>"#)]);
@@ -82,10 +82,29 @@ fn leading_zeros_are_kept_or_warned_of() {
     assert!(proposed.words().join(" ").contains("--leading-zeros keep"));
     assert_eq!(proposed.preview(false).unwrap().lines[1]["message"]["traits"]["value"], "02139");
     let unasked = crate::File::open(&Default::default(), Box::new(Cursor::new(book.clone())));
-    assert!(unasked.err().unwrap().to_string().contains("--leading-zeros keep or drop"));
-    let released = rows(&book);
-    assert_eq!(released[1], "b,2139");
-    assert!(released[3].starts_with("column 2 is read without the leading zeros"), "{released:?}");
+    let error = unasked.err().unwrap().to_string();
+    assert!(error.contains("keep or drop: the number in row 3, column 2"), "{error}");
+    assert_eq!(rows(&book)[1], "b,2139");
+}
+
+#[test]
+fn a_login_that_can_have_lost_its_zeros_is_a_question() {
+    let questions = |header: [&str; 2], keeps_zeros| {
+        let text = |text: &str| format!(r#"<table:table-cell office:string-value="{text}"/>"#);
+        let row = |cells: String| format!("<table:table-row>{cells}</table:table-row>");
+        let table = row(header.map(text).concat())
+            + &row(text("a@b.example") + r#"<table:table-cell office:value="123"/>"#);
+        let book = archive(&[
+            ("mimetype", "application/vnd.oasis.opendocument.spreadsheet"),
+            ("META-INF/manifest.xml", "<manifest:manifest/>"),
+            ("content.xml", &format!(r#"<table:table table:name="A">{table}</table:table>"#)),
+        ]);
+        let settings = crate::Settings { keeps_zeros, ..crate::file_tests::proposing() };
+        crate::File::open(&settings, Box::new(Cursor::new(book))).unwrap().questions().len()
+    };
+    assert_eq!(questions(["Email", "Customer ID"], None), 1);
+    assert_eq!(questions(["Email", "Customer ID"], Some(false)), 0);
+    assert_eq!(questions(["Email", "Points"], None), 0);
 }
 
 #[test]
