@@ -61,6 +61,12 @@ def rating(hour: float, conversation: Json, **answer: Json) -> Webhook:
     return form(hour, conversation, "input_csat", values)
 
 
+def changed_rating(hour: float, conversation: Json, score: int) -> Webhook:
+    """An answer to the question of the hour 2, which is the last message of its conversation."""
+    question = {"id": 200, "updated_at": iso(hour)}
+    return rating(2, conversation | {"messages": [question]}, rating=score)
+
+
 def status(hour: float, conversation: Json, name: str) -> Webhook:
     change = {"event": "conversation_status_changed", "status": name}
     return as_json(conversation | change | {"updated_at": seconds(hour) + 0.25})
@@ -103,6 +109,20 @@ class Chatwoot(Life):
     def test_the_rating_counts_once(self) -> None:
         rated = self.customers["ada@example.com"]["surveys"]["csat"]
         self.assertEqual((rated["count"], rated["last"]), (1, 4))
+
+
+class ChatwootRating(Life):
+    preset = "chatwoot"
+    webhooks = (
+        message(1, chat(1, 1, ADA), "Do you ship to Norway?"),
+        changed_rating(3, chat(1, 1, ADA), 2),
+        changed_rating(4, chat(1, 1, ADA), 5),
+        changed_rating(5, chat(1, 1, ADA), 2),
+    )
+
+    def test_a_return_to_the_first_score_holds(self) -> None:
+        rated = self.customers["ada@example.com"]["surveys"]["csat"]
+        self.assertEqual((rated["count"], rated["last"]), (1, 2))
 
 
 class ChatwootVisitor(Life):

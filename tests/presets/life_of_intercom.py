@@ -43,6 +43,7 @@ def record(person: Json, **members: Json) -> Json:
 QUESTION = chat(1, 1, ADA, "Do you ship to Norway?")
 COMPLAINT = chat(2, 10, LEAD, "My kettle leaks.")
 RATING = {"conversation_rating": {"rating": 4, "remark": "Quick", "created_at": seconds(5)}}
+LOW_RATING = {"conversation_rating": {"rating": 1, "created_at": seconds(5)}}
 
 
 class Intercom(Life):
@@ -56,6 +57,9 @@ class Intercom(Life):
         part(3, "admin.replied", QUESTION, AGENT, "We do."),
         part(4, "admin.closed", QUESTION, AGENT, None),
         notification(5, "conversation.rating.added", QUESTION | RATING),
+        # The customer changes the rating, and returns to the first one.
+        notification(5.1, "conversation.rating.added", QUESTION | LOW_RATING),
+        notification(5.2, "conversation.rating.added", QUESTION | RATING),
         notification(6, "contact.unsubscribed", {"contact": record(ADA)}),
         notification(6, "contact.user.updated", record(ADA, unsubscribed_from_emails=True)),
         notification(7, "contact.subscribed", {"contact": record(ADA)}),

@@ -120,3 +120,21 @@ class Shopify(Life):
 
     def test_the_redaction_waits_for_an_employee(self) -> None:
         self.assertEqual(self.waiting, {"ada@example.com": 1})
+
+
+BEN = {"id": 72, "email": "ben@example.com", "updated_at": iso(0)}
+
+
+class ShopifyMove(Life):
+    preset = "shopify"
+    webhooks = (
+        updated(1, GIFT),
+        updated(2, GIFT, customer=BEN),
+        updated(3, GIFT),
+        updated(20, RETURN),
+        updated(21, RETURN, customer=BEN),
+    )
+
+    def test_each_order_is_that_of_its_last_customer(self) -> None:
+        found = {name: list(by_id(one["orders"])) for name, one in self.customers.items()}
+        self.assertEqual(found, {"ada@example.com": ["#1001"], "ben@example.com": ["#1002"]})

@@ -262,6 +262,60 @@ async fn an_order_that_shopify_moves_counts_only_for_its_new_customer() {
 }
 
 #[tokio::test]
+async fn an_order_that_shopify_moves_back_returns_on_every_surface() {
+    let workspace = r#"connector = [
+      { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },
+    ]"#;
+    let server = Server::start(&ServerOptions { workspace, ..Default::default() }).await;
+    // The last webhook is a late retry of the second.
+    for (minute, name, owner) in
+        [(1, "ada", "ada"), (2, "bob", "bob"), (3, "ada", "ada"), (2, "bob", "ada")]
+    {
+        let order = json!({"id": 1, "name": "#1001", "created_at": "2025-03-01T09:00:00Z",
+            "updated_at": format!("2025-03-01T09:0{minute}:00Z"), "total_price": "80.00",
+            "currency": "EUR", "customer": {"id": name, "email": format!("{name}@example.com"),
+            "updated_at": "2025-03-01T09:00:00Z"}});
+        let url = server.url("/v1/connectors/tests/store?token=url-secret");
+        let request = server.http().post(url).header("x-shopify-topic", "orders/updated");
+        assert_eq!(request.json(&order).send().await.unwrap().status(), 200, "{name}");
+        // Each of these reads is cached, so the next webhook must end its answer.
+        for name in ["ada", "bob"].into_iter().take(minute) {
+            let path = format!("/v1/profiles/email:{name}@example.com?consistency=strong");
+            let profile: Value = serde_json::from_str(&page(&server, &path).await).unwrap();
+            let revenue = profile["orders"]["EUR"]["revenue"].as_str();
+            assert_eq!(revenue, (name == owner).then_some("80.00"), "{minute}: {profile}");
+        }
+        let found = page(&server, "/v1/search?q=orders:1&consistency=strong").await;
+        let has = |name: &str| found.contains(&format!("{name}@example.com"));
+        assert_eq!([has("ada"), has("bob")], [owner == "ada", owner == "bob"], "{found}");
+    }
+}
+
+#[tokio::test]
+async fn a_later_version_of_an_order_that_has_never_moved_is_no_change() {
+    let workspace = r#"connector = [
+      { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },
+    ]"#;
+    let server = Server::start(&ServerOptions { workspace, ..Default::default() }).await;
+    let first = page(&server, "/v1/changes?consistency=strong").await;
+    let first: Value = serde_json::from_str(&first).unwrap();
+    let mut cursor = first["cursor"].as_str().unwrap().to_owned();
+    for (minute, is_change) in [(1, true), (2, false)] {
+        let order = json!({"id": 1, "name": "#1001", "created_at": "2025-03-01T09:00:00Z",
+            "updated_at": format!("2025-03-01T09:0{minute}:00Z"), "total_price": "80.00",
+            "currency": "EUR", "email": "ada@example.com"});
+        let url = server.url("/v1/connectors/tests/store?token=url-secret");
+        let request = server.http().post(url).header("x-shopify-topic", "orders/updated");
+        assert_eq!(request.json(&order).send().await.unwrap().status(), 200);
+        page(&server, "/v1/profiles/email:ada@example.com?consistency=strong").await;
+        let feed = page(&server, &format!("/v1/changes?cursor={cursor}")).await;
+        let feed: Value = serde_json::from_str(&feed).unwrap();
+        assert_eq!(feed["changes"] != json!([]), is_change, "{feed}");
+        feed["cursor"].as_str().unwrap().clone_into(&mut cursor);
+    }
+}
+
+#[tokio::test]
 async fn a_deletion_or_a_late_step_brings_no_erased_person_back() {
     let workspace = r#"connector = [
       { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },

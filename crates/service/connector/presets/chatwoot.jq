@@ -91,16 +91,20 @@ def blocked($system):
   | require(.channel == "sms" or .channel == "whatsapp"; "the error is not that of a text")
   | refusal;
 
-# The question is updated with the score, and again with a comment. Both updates must give the same
-# answer, so the comment is an event of its own, and the contact has no traits.
-def rating($system):
+# The question is updated with the score, and again with a comment or another score. Each id has the
+# version of the question, so that a return to an earlier answer is no duplicate. Only the
+# conversation has the time of the update, and only while the question is its last message.
+def rating($system; $delivery):
   . as $message
+  | (first(.conversation.messages[]? | select(.id == $message.id) | .updated_at) // null) as $updated
+  | (($updated // $delivery | values | ":\(.)") // "") as $version
   | .content_attributes.submitted_values.csat_survey_response as $answer
   | require($answer.rating; "the rating has no score")
   | .conversation
   | .meta.sender |= {id}
   | def answered($id; $properties):
-      step($system; "rating:\($message.id):\($id)"; $message.created_at; $properties)
+      step($system; "rating:\($message.id):\($id)\($version)"; $updated // $message.created_at;
+           $properties)
       | .channel = "survey";
     ( answered($answer.rating; {survey: "csat", score: $answer.rating, touchpoint: "support"})
       | track("Survey Answered")
@@ -125,10 +129,11 @@ def new_address($system):
 
 .options as $options
 | ($options.installation // "chatwoot") as $system
+| .headers["x-chatwoot-delivery"] as $delivery
 | .body
 | (.conversation // .) as $conversation
 | if .event == "message_created" then message($system; $options), (.conversation | claim($system))
-  elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
+  elif .event == "message_updated" and .content_type == "input_csat" then rating($system; $delivery)
   elif .event == "message_updated" and .content_type == "input_email" then
     (.conversation | claim($system)) // ignore("the chat has no known contact")
   elif .event == "message_updated" then blocked($system)

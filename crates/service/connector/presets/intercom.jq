@@ -87,12 +87,14 @@ def ending($notification):
   | track_for_all("Conversation Ended")
   | follow_up;
 
-def rating:
+# A changed rating has the time of its notification, so that a return to a score is no duplicate.
+def rating($notification):
   . as $conversation
   | .conversation_rating
+  | .created_at = ([.created_at, $notification.created_at] | max)
   | require(.rating; "the rating has no score")
   | {survey: "csat", score: .rating, touchpoint: "support", text: (.remark | clipped)} as $answer
-  | step($conversation; "rating:\($conversation.id):\(.rating)"; $answer)
+  | step($conversation; "rating:\($conversation.id):\(.rating):\(.created_at)"; $answer)
   | track("Survey Answered");
 
 # The input of `track` for an opt-out of a contact. That from texts names the number.
@@ -161,7 +163,7 @@ def has_parts:
     opening($options), parts($options)
   elif $topic == "conversation.admin.closed" then
     parts($options), ending($notification), (claim | follow_up)
-  elif $topic == "conversation.rating.added" then rating
+  elif $topic == "conversation.rating.added" then rating($notification)
   elif $topic == "contact.unsubscribed" then
     reported($notification; "email") | opt_out_of_all("Unsubscribed"; $options)
   elif $topic == "contact.subscribed" then

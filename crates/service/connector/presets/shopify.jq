@@ -27,8 +27,9 @@ def payment_status:
 def line_count: "00\(.line_items | length)" | .[-3:];
 
 # A payment or an edit places the order again, at the same time. The payment and the highest total
-# then hold, and the products of the highest id: an edit only adds lines.
-def placement($buyer):
+# then hold, and the products of the highest id: an edit only adds lines. The version tells whose the
+# order is, also if it returns to a customer for whom this placement is a duplicate.
+def placement($buyer; $version):
   payment_status as $status
   | {
       id: "order:\(.id):\(line_count):\($status):\(.total_price)",
@@ -45,7 +46,8 @@ def placement($buyer):
         products: [.line_items[:products_max][]? | product]
       }
     }
-  | track("Order Completed");
+  | track("Order Completed")
+  | .context.recordVersion = $version;
 
 # The id of the fulfilment joins it with its delivery, also if its tracking number is corrected.
 def shipment($order_id; $buyer):
@@ -189,10 +191,10 @@ def contact:
   | identify;
 
 # A parcel after the cancellation would lift it.
-def order($options):
+def order($options; $triggered):
   buyer as $buyer
   | {created_at, updated_at} as {$created_at, $updated_at}
-  | placement($buyer),
+  | placement($buyer; [$updated_at, $triggered | present]),
     ( if .cancelled_at then cancellation($buyer) else removal($buyer), parcels($buyer) end,
       refunds($buyer; $options)
       | step_since($created_at)
@@ -235,7 +237,7 @@ def is_about_consent:
 | .headers["x-shopify-triggered-at"] as $triggered
 | .body
 | dated($triggered)
-| if $topic | is_about_order then order($options)
+| if $topic | is_about_order then order($options; $triggered)
   elif $topic == "fulfillments/update" then fulfilment
   elif $topic == "customers/create" then contact, consents
   elif $topic == "customers/update" then (contact | follow_up), consents

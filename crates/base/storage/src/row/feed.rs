@@ -79,6 +79,9 @@ impl AddedInteractions {
     /// In the place of a strand: `anchor` is the key of a thing, and stored messages about it have
     /// changed or gone. Nothing else would lead from them to its other customers.
     pub const OF_THING: StrandId = StrandId([0; 16]);
+    /// The same for a placement with a later version. It changes nobody unless the order has moved,
+    /// which only a reader of all groups can tell.
+    pub const OF_VERSION: StrandId = StrandId([1; 16]);
 
     /// Whether stored interactions may have changed or gone. A refold reports all sections, and an
     /// annotation only the sentiment. The rare new message that does the same counts too.

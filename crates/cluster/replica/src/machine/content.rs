@@ -30,6 +30,13 @@ impl Content {
         self.sections = self.sections.with(stated);
     }
 
+    /// Adds a stored placement that can have moved its order, with all messages about it.
+    pub(super) fn add_move(&mut self, causes: Causes) {
+        self.sections = self.sections.with(FactSections::ORDERS).with(FactSections::EVENTS);
+        self.has_words = true;
+        self.causes.add(causes);
+    }
+
     pub(super) fn effects(&self) -> ValueEffects {
         // A removal changes the groups, although it states no value.
         ValueEffects { groups: self.effects.groups.filter(|_| !self.has_removal), ..self.effects }

@@ -23,6 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
+use acquaint_profile::reading::{Reading, Tie};
 use acquaint_profile::{Day, Flags, IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
@@ -159,13 +160,7 @@ impl Ingest {
         self.load_strand(&location, batch)?;
         let met = self.message_at(&location).seen(location.strand, batch)?;
         if let Seen::Duplicate(first) = &met {
-            // The undo of an earlier run must leave what this one has stated too.
-            if let Some(&run) = interaction.import_mark().first() {
-                // The stored message has the sequence of its first receipt.
-                let stored = InteractionLocation { row: first.row, ..location };
-                let key = self.interaction_key(&stored, first.time);
-                refold::change_mark(self.workspace, &key, |one| one.add_import_run(run), batch)?;
-            }
+            self.repeat(&location, first, &interaction, causes, batch)?;
             return Ok(MessageOutcome { duplicate: true, ..MessageOutcome::default() });
         }
         let time = interaction.time;
@@ -193,6 +188,36 @@ impl Ingest {
         );
         batch.put(&self.strand_interaction_key(&location, time), &StrandInteractionRow);
         Ok(MessageOutcome { duplicate: false, id_reused, kept_apart, outbox: None })
+    }
+
+    /// Adds to a stored message what only its duplicate has.
+    fn repeat(
+        &mut self,
+        location: &InteractionLocation,
+        first: &SeenRow,
+        duplicate: &Interaction,
+        causes: Causes,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        // The stored message has the sequence of its first receipt.
+        let stored = InteractionLocation { row: first.row, ..*location };
+        let key = self.interaction_key(&stored, first.time);
+        // The undo of an earlier run must leave what this one has stated too.
+        if let Some(&run) = duplicate.import_mark().first() {
+            refold::change_mark(self.workspace, &key, |one| one.add_import_run(run), batch)?;
+        }
+        // A later version can take an order back from the customer to whom it had moved.
+        if duplicate.may_move_order() {
+            let raise = |one: &mut Interaction| one.raise_record_version(duplicate);
+            if refold::change_mark(self.workspace, &key, raise, batch)? {
+                let things = Reading::of(duplicate, &self.rules.aliases).things();
+                for order in things.iter().filter(|one| one.tie == Tie::PlacesMovable) {
+                    let place = (order.thing(), AddedInteractions::OF_VERSION, Day(0));
+                    self.added.entry(place).or_default().add_move(causes);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Flags an interaction of a revoked source, and adds it to a refold of its anchor.

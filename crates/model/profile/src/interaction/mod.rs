@@ -8,6 +8,7 @@ mod flags;
 mod import_mark;
 mod kind;
 mod message_id;
+mod record_version;
 mod sequence;
 mod texts;
 mod trust;

@@ -211,6 +211,11 @@ impl ReadContext<'_> {
         if strand == AddedInteractions::OF_THING {
             return Ok(vec![anchor]);
         }
+        if strand == AddedInteractions::OF_VERSION {
+            let mut rows_left = self.part_bytes_max / ROW_BYTES;
+            let order = self.apart(|| Thing::read(self, anchor, &mut rows_left, |_| false))?;
+            return Ok(Vec::from_iter((!order.former.is_empty()).then_some(anchor)));
+        }
         let held = self.apart(|| self.with_steps(self.named_on(anchor, day)?))?;
         Ok(held.into_iter().map(|held| held.thing).collect())
     }

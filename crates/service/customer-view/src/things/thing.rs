@@ -5,7 +5,7 @@
 //! | order, payment, refund | the one customer who has placed it, or else is named with it |
 //! | ticket, conversation | each customer from their first own message, until it moves away |
 //!
-//! An order that a shop has moved belongs to the customer of the placement that arrived last.
+//! An order that a shop has moved belongs to the customer of the placement with the latest version.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,7 +101,7 @@ impl Thing {
     }
 
     /// Sets the former customers of a moved order apart. The placements have the same time, so
-    /// only their arrival tells which is the later one.
+    /// the versions of their records tell which is the later one, or else their arrival.
     fn follow_move(&mut self, context: &ReadContext<'_>) -> Result<(), Error> {
         let placements = || self.holders.iter().filter(|one| one.tie == Tie::PlacesMovable);
         let mut former: BTreeSet<IdentifierId> = placements().map(|one| one.anchor).collect();
@@ -114,10 +114,11 @@ impl Thing {
             let interaction = placement.row(context)?.interaction;
             // A message of an older release has no sequence.
             let arrival = (interaction.sequence, interaction.received, placement.anchor);
-            let known = latest.entry(order_in_shop(&interaction).to_owned()).or_insert(arrival);
-            *known = arrival.max(*known);
+            let rank = Some((interaction.record_version(), arrival));
+            let known = latest.entry(order_in_shop(&interaction).to_owned()).or_insert(None);
+            *known = rank.max(known.take());
         }
-        former.retain(|anchor| latest.values().all(|(.., present)| present != anchor));
+        former.retain(|anchor| latest.values().flatten().all(|(_, (.., own))| own != anchor));
         self.former = self.holders.extract_if(.., |one| former.contains(&one.anchor)).collect();
         Ok(())
     }

@@ -130,20 +130,21 @@ fn edit(
     Ok(Some(old))
 }
 
-/// Changes the runs of an imported interaction, on which nothing else depends. `change` returns
-/// whether it has changed them.
+/// Changes a mark of an interaction on which no rollup and no index depends: its runs, or the
+/// version of its record. `change` returns whether it has changed the mark, and so does this.
 pub(crate) fn change_mark(
     workspace: WorkspaceId,
     key: &Key,
     change: impl FnOnce(&mut Interaction) -> bool,
     batch: &mut Batch<'_>,
-) -> Result<(), Error> {
-    let Some((mut row, old_bytes)) = sized_row(key, batch)? else { return Ok(()) };
+) -> Result<bool, Error> {
+    let Some((mut row, old_bytes)) = sized_row(key, batch)? else { return Ok(false) };
     if !change(&mut row.interaction) {
-        return Ok(());
+        return Ok(false);
     }
     let new_bytes = batch.put_measured(key, &row);
-    count_bytes(workspace, old_bytes, new_bytes, batch)
+    count_bytes(workspace, old_bytes, new_bytes, batch)?;
+    Ok(true)
 }
 
 /// An interaction, with the size of its key and its row.
