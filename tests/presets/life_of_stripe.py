@@ -114,6 +114,26 @@ class StripeCharges(Life):
         self.assertEqual(events(self.customers["ada@example.com"]), expected)
 
 
+FIRST = charge("first", 1, 900)
+FAILED = failed_refund(FIRST, 400)
+PAID_BACK = {"refund": FAILED["id"], "amount_refunded": 400}
+
+
+class StripeFailedCredit(Life):
+    preset = "stripe"
+    settings = 'options = { orders = "invoices" }'
+    webhooks = (
+        event(1, "charge.succeeded", FIRST),
+        event(1.1, "invoice.paid", invoice(1, 1, 900)),
+        event(5, "credit_note.created", CREDIT | {"refunds": [PAID_BACK]}),
+        *failure(20, FAILED),
+    )
+
+    def test_the_credit_note_of_a_failed_refund_counts_nowhere(self) -> None:
+        totals = {"orders": 1, "revenue": "9.00", "refunds": 0, "refunded": "0.00"}
+        self.assertEqual(self.customers["ada@example.com"]["totals"], {"EUR": totals})
+
+
 class StripeInvoices(Life):
     preset = "stripe"
     settings = 'options = { orders = "invoices" }'

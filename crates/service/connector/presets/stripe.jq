@@ -63,14 +63,15 @@ def failed_invoice($event):
   | track("Payment Failed")
   | follow_up;
 
-# A charge has the sum of its refunds. The release of an uncaptured one returns no money.
+# A charge has the sum of its refunds, which tells whether an imported sum includes this one. The
+# release of an uncaptured charge returns no money.
 def refund($event; $orders; $options):
   ($event.data.previous_attributes.amount_refunded // 0) as $earlier
   | require(.captured and .amount_refunded > $earlier; "no money is paid back")
   | {refund_amount: money(.amount_refunded - $earlier), currency: currency} as $money
   | if $orders == "charges" then
       (if $earlier == 0 then first_refund_id else $event.id end) as $refund_id
-      | step($event; $money + {order_id: .id, $refund_id})
+      | step($event; $money + {order_id: .id, $refund_id, total_refunded: money(.amount_refunded)})
       | unless_imported($options)
       | track("Order Refunded")
     else
@@ -123,11 +124,16 @@ def paid_back:
   else 0
   end;
 
+# A failure names the refund, so a credit note that is paid back by one alone has its id.
+def id_of_credit:
+  [.refunds[]?.refund // .refund | strings] as $ids
+  | if ($ids | length) == 1 and (.out_of_band_amount // 0) == 0 then $ids[0] else .id end;
+
 def credit_note($event):
   require(paid_back > 0; "no money is paid back")
   | step($event; {
       invoice_id: .invoice,
-      refund_id: .id,
+      refund_id: id_of_credit,
       refund_amount: money(paid_back),
       currency: currency,
       reason

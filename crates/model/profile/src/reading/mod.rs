@@ -35,7 +35,7 @@ pub use aliases::{Aliases, plain_name};
 pub use data::Data;
 pub use internal::{InternalPart, is_internal_mark, is_internal_name, is_internal_trait};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
-pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
+pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry, Told};
 pub(crate) use questionnaire::SCORES;
 pub use questionnaire::{Questionnaire, SurveyStep};
 pub use removal::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT};

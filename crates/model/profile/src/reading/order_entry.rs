@@ -47,15 +47,26 @@ pub struct OrderEntry {
     pub lines: Vec<(u32, Money)>,
     /// Whether the id of the order is unique in all systems.
     pub is_unique: bool,
-    /// Whether the step is the status in a record of the order, and no event with a date.
-    pub is_status: bool,
+    /// The way in which the message tells the step.
+    pub told: Told,
+}
+
+/// The way in which a message tells a step of an order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Told {
+    /// As an event with a date.
+    AsEvent,
+    /// As the status in a record of the order.
+    AsStatus,
+    /// As a refund, with the sum of the order's refunds up to this one.
+    WithTotal(Money),
 }
 
 impl Ord for OrderEntry {
     fn cmp(&self, other: &Self) -> Ordering {
         let place = |one: &Self| (one.moment(), one.step, one.order, one.sequence);
         let money = |one: &Self| (one.amount, one.currency, one.refund);
-        let marks = |one: &Self| (one.is_unique, one.is_status);
+        let marks = |one: &Self| (one.is_unique, one.told);
         place(self)
             .cmp(&place(other))
             .then_with(|| money(self).cmp(&money(other)))
@@ -71,6 +82,11 @@ impl PartialOrd for OrderEntry {
 }
 
 impl OrderEntry {
+    /// Whether it has the id under which an import has the sum of an order's refunds.
+    pub(crate) fn has_id_of_sum(&self) -> bool {
+        self.refund == Some(hash("part"))
+    }
+
     /// When it happened. Messages that state the same time have the same moment.
     pub(crate) fn moment(&self) -> (Timestamp, Sequence) {
         (self.time, self.sequence.instant())
@@ -99,10 +115,11 @@ impl Reading<'_> {
         let names = if step == OrderStep::Refunded { REFUND_AMOUNTS } else { AMOUNTS };
         let amount = self.amount(names);
         let own_step = if step == OrderStep::Placed { self.placement() } else { step };
+        let is_status = step.confirms() && matches!(self.verb(), "updated" | "changed");
         let mut entry = OrderEntry {
             amount: amount.as_ref().map(|amount| amount.money),
             currency: self.currency().or(amount.and_then(|amount| amount.currency)),
-            is_status: step.confirms() && matches!(self.verb(), "updated" | "changed"),
+            told: if is_status { Told::AsStatus } else { Told::AsEvent },
             ..self.bare_entry(own_step, self.order_ids())
         };
         match step {
@@ -122,7 +139,7 @@ impl Reading<'_> {
     /// The second entry of a message that places or updates an order, and has its status.
     pub fn status_entry(&self) -> Option<OrderEntry> {
         let step = self.status_step()?;
-        Some(OrderEntry { is_status: true, ..self.bare_entry(step, self.order_ids()) })
+        Some(OrderEntry { told: Told::AsStatus, ..self.bare_entry(step, self.order_ids()) })
     }
 
     /// The entry of a server's message that a refund has failed.
@@ -153,7 +170,7 @@ impl Reading<'_> {
             refund: None,
             lines: Vec::new(),
             is_unique: id.as_deref().is_some_and(is_unique),
-            is_status: false,
+            told: Told::AsEvent,
         }
     }
 
@@ -169,6 +186,9 @@ impl Reading<'_> {
 
     fn complete_refund(&self, entry: &mut OrderEntry) {
         entry.refund = self.id(REFUND_IDS).map(|id| hash(&id));
+        if let Some(total) = self.amount(&["total_refunded"]) {
+            entry.told = Told::WithTotal(total.money);
+        }
         if let Some(amount) = &mut entry.amount {
             // Some senders write the refunded amount as a negative number.
             amount.0 = amount.0.abs();

@@ -15,7 +15,7 @@ use super::{
     CURRENCIES_MAX, EVENTS_MAX, GROUPS_MAX, Latest, ORDER_ENTRIES_MAX, OrderBook, Origin,
     PREFERENCES_MAX, Precedence, Purchases, Rollup, Sample, StorySum, TRAITS_MAX, Tally,
 };
-use crate::reading::{OrderStep, System};
+use crate::reading::{OrderStep, System, Told};
 use crate::{Currency, Money, Monoid, Sequence, Thousandths, Timestamp, Value};
 
 /// A choice among the large parts of a rollup. The small ones, such as consents, are always read.
@@ -189,7 +189,7 @@ type OrderForm = (
     (Timestamp, Sequence, OrderStep, Option<u64>),
     (Option<Money>, Option<Currency>, Option<u64>),
     Count<(u32, Money)>,
-    (bool, bool),
+    (bool, Told),
 );
 
 /// A value. What it nests is decoded as a [`Value`], which bounds the depth.

@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use orders::OrderMessage;
 pub use renewals::Doubt;
 
-use crate::reading::{OrderEntry, OrderStep, System};
+use crate::reading::{OrderEntry, OrderStep, System, Told};
 use crate::rollup::{Purchases, Sender};
 use crate::{Currency, Money, Monoid, Orders, Sequence, Timestamp};
 
@@ -277,8 +277,12 @@ fn latest_statements<'e>(
 
 /// The ids of the sorted refunds that an imported sum has already. An export has the sum of an
 /// order's refunds under the id of the first. If a connector reports this first one as 10 and the
-/// sum is 25, its next refunds are the other 15.
+/// sum is 25, its next refunds are the other 15. A refund that states the total up to itself is a
+/// part of a sum that reaches this total, whichever other refunds its connector has reported.
 fn parts_of_sums(refunds: &[Sent<'_>], amounts: &[Option<Money>]) -> BTreeSet<u64> {
+    let first = refunds.iter().zip(amounts).find(|((_, entry), _)| entry.has_id_of_sum());
+    let imported = first.filter(|((sender, _), _)| author(sender).is_none());
+    let imported = imported.and_then(|(_, amount)| *amount);
     let mut known = BTreeSet::new();
     let mut sums: BTreeMap<u64, i128> = BTreeMap::new();
     let mut rests: BTreeMap<&Sender, i128> = BTreeMap::new();
@@ -290,6 +294,8 @@ fn parts_of_sums(refunds: &[Sent<'_>], amounts: &[Option<Money>]) -> BTreeSet<u6
             sums.extend(is_new.then_some((id, amount)));
         } else if let Some(sum) = sums.get(&id) {
             rests.entry(sender).or_insert(sum - amount);
+        } else if let Told::WithTotal(total) = entry.told {
+            parts.extend((is_new && Some(total) <= imported).then_some(id));
         } else if let Some(rest) = rests.get_mut(sender)
             && is_new
             && amount <= *rest
@@ -327,7 +333,9 @@ fn stop_after(stop: Option<OrderStep>, entry: &OrderEntry) -> Option<OrderStep> 
     use OrderStep::{Cancelled, Delivered, Refunded, Shipped, Unpaid, Updated, Void};
     match entry.step {
         // A table of orders has the final status in a row with the dates of earlier steps.
-        Shipped | Delivered | Cancelled if stop == Some(Void) && !entry.is_status => stop,
+        Shipped | Delivered | Cancelled if stop == Some(Void) && entry.told != Told::AsStatus => {
+            stop
+        }
         Cancelled | Void | Unpaid => Some(entry.step),
         Updated | Refunded => stop,
         _ => None,
