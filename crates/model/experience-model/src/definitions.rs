@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::reading::Data;
 
 use crate::condition::{Path, Source};
+use crate::settings::Subjects;
 use crate::{ComputedTrait, Condition, Invalid, Parameters, Settings};
 
 /// The maximum number of segments of a workspace.
@@ -30,6 +31,8 @@ pub struct Definitions {
     pub(crate) watched: BTreeMap<String, BTreeSet<Path>>,
     /// The events of which it also keeps the names of all properties.
     pub(crate) previewed: BTreeSet<String>,
+    /// The parts of a profile of which it keeps the replaced values.
+    pub(crate) staged: Subjects,
 }
 
 impl Definitions {
@@ -47,7 +50,17 @@ impl Definitions {
             }
         }
         let (computed, previewed) = (BTreeMap::new(), BTreeSet::new());
-        Self { settings, forecast, segments, computed, is_narrow: false, watched, previewed }
+        let staged = Subjects::of(settings.stages.iter().map(|(_, when)| when));
+        Self {
+            settings,
+            forecast,
+            segments,
+            computed,
+            is_narrow: false,
+            watched,
+            previewed,
+            staged,
+        }
     }
 
     /// The same with these computed traits instead of its own. A missing one has no value.

@@ -8,7 +8,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::{Day, Profile, Timestamp};
 
 use crate::journey::Journey;
 use crate::span::Span;
@@ -21,6 +21,8 @@ pub struct Moment<'a> {
     /// Code that reads it also asks `has_passed` for the instant at which the result changes.
     pub(crate) at: Timestamp,
     pub(crate) is_past: bool,
+    /// The profile with the traits, preferences and consents of this time.
+    pub(crate) stated: &'a Profile,
     /// The results of segments. None if one is undecided.
     pub(crate) memberships: RefCell<BTreeMap<&'a str, Option<bool>>>,
     pub(crate) work: Rc<Work>,
@@ -35,6 +37,7 @@ impl Customer<'_> {
             customer: self,
             at: now,
             is_past: false,
+            stated: self.profile,
             memberships: RefCell::default(),
             work: Rc::new(Work::new()),
             journey: OnceCell::new(),
@@ -42,8 +45,8 @@ impl Customer<'_> {
         }
     }
 
-    /// The customer without later interactions. A value that was replaced since is missing, and so
-    /// is an order that was cancelled since.
+    /// The customer without later interactions. It lacks what these have replaced or cancelled,
+    /// which only the replay of the [stages](Moment::stage) restores.
     pub fn as_of(&self, past: Timestamp) -> Moment<'_> {
         Moment { is_past: true, ..self.at(past) }
     }

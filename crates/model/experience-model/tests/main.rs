@@ -8,6 +8,7 @@ mod customers;
 mod definitions;
 mod fuzz;
 mod laws;
+mod past_stages;
 mod population;
 mod records;
 mod service_laws;

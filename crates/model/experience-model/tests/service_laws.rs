@@ -135,3 +135,18 @@ fn a_late_reply_to_thanks_is_no_slow_response() {
     let thanks = [step(9, KINDS[0][0], "Thanks!"), step(8, KINDS[0][1], "You are welcome")];
     assert_eq!(trouble(&[&old[..], &thanks].concat()), trouble(&old));
 }
+
+#[test]
+fn a_ticket_that_moves_away_is_neither_answered_nor_resolved() {
+    for (moved, expected) in [(false, 1), (true, 0)] {
+        let sent = [
+            message(NOW - 20 * DAY, "Ticket Opened", json!({"ticket_id": 7})),
+            message(NOW - 19 * DAY, "Ticket Closed", json!({"ticket_id": 7, "moved": moved})),
+        ];
+        let definitions = Definitions::default();
+        let own = [with_customer(&sent, &definitions, |one| one.at(Timestamp(NOW)).contribution())];
+        for measure in ["first_response", "resolution", "fcr"] {
+            assert_eq!(ask(&own, ever(measure)).total.n, expected, "{measure}, {moved}");
+        }
+    }
+}

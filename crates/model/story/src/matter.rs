@@ -38,8 +38,10 @@ pub struct Matter {
     pub outcome: String,
     /// The time of its end. `None` while it is open.
     pub closed: Option<Timestamp>,
-    /// The times at which it was opened again.
-    pub reopened: Vec<Timestamp>,
+    /// Each earlier end, with the time at which it was opened again.
+    pub pauses: Vec<(Timestamp, Timestamp)>,
+    /// Whether it has ended only because it has moved to another customer.
+    pub has_moved: bool,
     /// The due time.
     pub due: Option<Due>,
     /// The latest agent.
@@ -167,7 +169,8 @@ impl Matter {
             updated: first.time,
             outcome: String::new(),
             closed: None,
-            reopened: Vec::new(),
+            pauses: Vec::new(),
+            has_moved: false,
             due: None,
             agent: None,
             origin: (first.time, first.message_id.clone()),
@@ -232,7 +235,7 @@ impl Matter {
         } else if report.awaits_customer {
             self.answered_by.get_or_insert(report.time);
         }
-        if is_closed && report.is_response_unknown {
+        if is_closed && (report.is_response_unknown || report.is_move) {
             self.answered_by.get_or_insert(report.time);
         }
         if (report.is_reply || is_closed) && self.opened.is_some() && self.answered_by.is_none() {
@@ -271,9 +274,15 @@ impl Matter {
             report.name.rsplit('_').next().unwrap_or_default().clone_into(&mut self.outcome);
         }
         match step {
-            MatterStep::Closed => self.closed = self.closed.or(Some(report.time)),
-            MatterStep::Updated => {}
-            _ => self.reopened.extend(self.closed.take().map(|_| report.time)),
+            MatterStep::Closed if self.is_open() => {
+                self.closed = Some(report.time);
+                self.has_moved = report.is_move;
+            }
+            MatterStep::Closed | MatterStep::Updated => {}
+            MatterStep::Opened | MatterStep::Reopened => {
+                self.pauses.extend(self.closed.take().map(|closed| (closed, report.time)));
+                self.has_moved = false;
+            }
         }
         if step != MatterStep::Updated {
             self.details.remove("status");

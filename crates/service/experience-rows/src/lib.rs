@@ -21,7 +21,7 @@ pub use definitions::{Experience, HasExperience, StoredSettings, with_sections};
 /// The folder of the store in the data directory.
 pub const FOLDER: &str = "experience";
 /// The version of the rows and of their meaning. With another one, they are built again.
-pub const FORMAT: u32 = 12;
+pub const FORMAT: u32 = 13;
 
 /// A key with its new value, or with none to delete it.
 pub type Write = (Vec<u8>, Option<Vec<u8>>);

@@ -1,12 +1,12 @@
 //! Answers to surveys, and reviews.
 
 use acquaint_profile::Thousandths;
-use acquaint_profile::reading::Reading;
+use acquaint_profile::reading::{Reading, Scale};
 use acquaint_story::Report;
 use serde::{Deserialize, Serialize};
 
 use super::event::label;
-use crate::settings::{MeasuredSurvey, Scale, Settings, Tone};
+use crate::settings::{MeasuredSurvey, Settings, Tone};
 
 /// An answer.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

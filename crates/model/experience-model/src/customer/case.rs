@@ -46,7 +46,10 @@ pub(crate) struct Case {
     is_friendly: Option<bool>,
     pub(crate) responded: Option<Timestamp>,
     pub(crate) closed: Option<Timestamp>,
-    pub(crate) reopened: Vec<Timestamp>,
+    /// Each earlier end, with the time at which it was opened again.
+    pub(crate) pauses: Vec<(Timestamp, Timestamp)>,
+    /// Whether it goes on with another customer.
+    pub(crate) has_moved: bool,
     pub(crate) handovers: u64,
     /// The remembered sentiment, with the time of the last message.
     pub(crate) peak_end: Option<(Timestamp, Thousandths)>,
@@ -90,7 +93,8 @@ impl Case {
             has_opening,
             responded: None,
             closed,
-            reopened: Vec::new(),
+            pauses: Vec::new(),
+            has_moved: false,
             handovers: 0,
             peak_end: None,
             is_repeat: false,
@@ -114,7 +118,8 @@ impl Case {
             expects_reply: ticket.expects_reply(),
             is_friendly: is_friendly(ticket.mood),
             responded: ticket.responded,
-            reopened: ticket.reopened.clone(),
+            pauses: ticket.pauses.clone(),
+            has_moved: ticket.has_moved,
             peak_end: ticket.mood.peak_end().map(|score| (ticket.updated, score)),
             inferred: InferredOfCase { peak_end: ticket.mood.is_inferred, ..Default::default() },
             ..Self::new(place, opened, ticket.opened.is_some(), ticket.closed)

@@ -218,6 +218,11 @@ impl Shape {
         self.other_names.iter().chain([&self.name])
     }
 
+    /// Whether it reports that a refund has failed.
+    pub(super) fn fails_refund(&self) -> bool {
+        self.role == Role::Failure && self.name == "refund_failed"
+    }
+
     /// Adds the values of its annotation that the sender has not given.
     fn add_inferred(&mut self, shown: &Reading<'_>, properties: &mut [(Path, Vec<Value>)]) {
         let Some(inference) = shown.inferred() else { return };

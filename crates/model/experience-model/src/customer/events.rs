@@ -1,4 +1,4 @@
-//! The events of a customer as measures and conditions count them: each order and answer once.
+//! The events of a customer as measures and conditions count them: each order once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,9 +7,8 @@ use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{OrderStep, Role};
 use acquaint_story::Story;
 
+use super::Event;
 use super::event::PAYMENTS;
-use super::questionnaire::keep_last_answers;
-use super::{Event, History};
 
 /// The name of all placed orders, also of cancelled and unpaid ones: each ends a cart. No condition
 /// can have this name, because it is not plain.
@@ -21,16 +20,14 @@ const PAID_FOR: [&str; 3] = ["order_id", "invoice_id", "payment_id"];
 /// Events by their plain names, in the order of time.
 pub(super) type ByName<'a> = BTreeMap<&'a str, Vec<&'a Event>>;
 
-/// The sorted events, and the same by their names.
-pub(super) fn counted<'a>(history: &'a History, story: &Story) -> (Vec<&'a Event>, ByName<'a>) {
+/// Those of sorted events that count, and the same by their names.
+pub(super) fn counted<'a>(events: &[&'a Event], story: &Story) -> (Vec<&'a Event>, ByName<'a>) {
     let orders = story.orders.iter().filter(|order| order.settlement.is_of_counted_source());
     let origins = BTreeMap::from_iter(orders.map(|order| {
         let (time, message_id) = &order.origin;
         ((time, message_id, &order.sender), order.settlement.counts())
     }));
-    let (mut events, mut by_name) = (Vec::from_iter(history.events()), ByName::new());
-    events.sort();
-    keep_last_answers(&mut events);
+    let mut by_name = ByName::new();
     let mut kept = Vec::with_capacity(events.len());
     // The routine events of a page of a record share their shapes, which spares finding their lists.
     let is_alike =

@@ -93,7 +93,7 @@ impl Customer<'_> {
                 let due = Some(late(case.opened));
                 found.push(Friction { due, ..own(case.opened, Cause::Handover) });
             }
-            found.extend(case.reopened.iter().map(|time| own(*time, Cause::Reopened)));
+            found.extend(case.pauses.iter().map(|(_, time)| own(*time, Cause::Reopened)));
             found.extend((0..case.handovers).map(|_| own(case.opened, Cause::Handover)));
         }
     }

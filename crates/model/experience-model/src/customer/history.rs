@@ -6,7 +6,7 @@ use acquaint_profile::Kind;
 use acquaint_profile::reading::{Questionnaire, Reading, Role, plain_name};
 use acquaint_story::Report;
 
-use super::Event;
+use super::{Event, Statements};
 use crate::Definitions;
 use crate::account::Memberships;
 use crate::condition::{IN_CONTEXT, Paths};
@@ -21,6 +21,8 @@ pub const NOTABLE_MAX: usize = 8_000;
 pub struct History {
     /// The events by whether they are routine, and whether they are public. Each list is sorted.
     shelves: BTreeMap<(bool, bool), VecDeque<Event>>,
+    /// The statements that stages read, in any order. Its reader limits their number.
+    pub statements: Vec<Statements>,
     /// Whether older events are missing.
     pub truncated: bool,
     /// Whether the customer has only ids of browsers and devices.

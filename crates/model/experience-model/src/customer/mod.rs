@@ -8,13 +8,14 @@ mod friction;
 mod history;
 mod questionnaire;
 mod signal;
+mod statements;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_profile::reading::{Aliases, MatterKind, plain_name};
+use acquaint_profile::reading::{Aliases, MatterKind, Role, plain_name};
 use acquaint_profile::rollup::Purchases;
 use acquaint_profile::{
     Currency, Day, Identifier, MessageId, Money, OrderRules, Profile, Refund, Thousandths,
@@ -31,7 +32,10 @@ pub(crate) use history::is_event;
 pub use history::{History, NOTABLE_MAX, ROUTINE_MAX};
 pub(crate) use questionnaire::invitations;
 pub(crate) use signal::{Sign, Signal};
+pub use statements::Statements;
+pub(crate) use statements::earlier_profiles;
 
+use self::questionnaire::keep_last_answers;
 use crate::condition::Path;
 use crate::{Definitions, Number, Zone};
 
@@ -62,6 +66,20 @@ pub struct Customer<'a> {
     pub(crate) signals: Vec<Signal>,
     cases_by_id: OnceCell<BTreeMap<String, usize>>,
     pub(crate) history: &'a History,
+    rules: OrderRules<'a>,
+    /// The ascending times at which a message has changed an earlier order or replaced an answer.
+    pub(crate) revisions: Vec<Timestamp>,
+}
+
+/// All that a customer is made of.
+#[derive(Clone, Copy)]
+struct Inputs<'a> {
+    profile: &'a Profile,
+    identifiers: &'a [Identifier],
+    history: &'a History,
+    rules: OrderRules<'a>,
+    aliases: &'a Aliases,
+    definitions: &'a Definitions,
 }
 
 /// The orders by currency, the most used one first.
@@ -98,12 +116,37 @@ impl<'a> Customer<'a> {
         profile: &'a Profile,
         identifiers: &'a [Identifier],
         history: &'a History,
-        rules: OrderRules<'_>,
+        rules: OrderRules<'a>,
         aliases: &'a Aliases,
         definitions: &'a Definitions,
     ) -> Self {
-        let story = Story::of(history.reports().cloned().collect(), &profile.order_rules(rules));
-        let (events, by_name) = events::counted(history, &story);
+        let inputs = Inputs { profile, identifiers, history, rules, aliases, definitions };
+        Self::of(inputs, history.events().collect())
+    }
+
+    /// The same customer without the messages about orders and the answers from a time on. Before
+    /// that time, its orders and answers are what they were then.
+    pub(crate) fn before(&self, end: Timestamp) -> Self {
+        let Self { profile, identifiers, history, rules, aliases, definitions, .. } = *self;
+        let is_known = |event: &&Event| {
+            event.time < end
+                || !(matches!(event.role, Role::Order(_) | Role::Answer) || event.fails_refund())
+        };
+        let inputs = Inputs { profile, identifiers, history, rules, aliases, definitions };
+        Self::of(inputs, history.events().filter(is_known).collect())
+    }
+
+    fn of(inputs: Inputs<'a>, mut events: Vec<&'a Event>) -> Self {
+        let Inputs { profile, identifiers, history, rules, aliases, definitions } = inputs;
+        let reports = events.iter().filter_map(|event| event.report.as_deref());
+        let story = Story::of(reports.cloned().collect(), &profile.order_rules(rules));
+        events.sort();
+        let mut revisions = keep_last_answers(&mut events);
+        revisions.extend(story.orders.iter().flat_map(|order| &order.revised));
+        revisions.extend(events.iter().filter(|one| one.fails_refund()).map(|one| one.time));
+        revisions.sort_unstable();
+        revisions.dedup();
+        let (events, by_name) = events::counted(&events, &story);
         let totals = profile.orders(rules).into_iter();
         let zone = definitions.settings.zone();
         let mut customer = Self {
@@ -140,6 +183,8 @@ impl<'a> Customer<'a> {
             signals: Vec::new(),
             cases_by_id: OnceCell::new(),
             history,
+            rules,
+            revisions,
         };
         customer.purchases = customer.find_purchases();
         if definitions.is_narrow {

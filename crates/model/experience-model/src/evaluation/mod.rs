@@ -161,7 +161,7 @@ impl Moment<'_> {
 
     /// The work to find the values of a source. Events and comparisons pay for themselves.
     fn work_of(&self, source: &Source) -> usize {
-        let profile = self.customer.profile;
+        let profile = self.stated;
         match source {
             Source::Trait(path) => {
                 profile.trait_named(path.head()).map_or(0, |entry| entry.value.size_bytes())
@@ -177,7 +177,8 @@ impl Moment<'_> {
     }
 
     fn observe(&self, leaf: &Leaf) -> Observed {
-        let (customer, profile) = (self.customer, self.customer.profile);
+        let customer = self.customer;
+        let profile = self.stated;
         let text = |text: &str| Value::String(text.to_owned());
         let flag = |flag, since| Observed::of(Some(Value::Bool(flag)), since);
         match &leaf.source {
@@ -249,7 +250,7 @@ impl Moment<'_> {
     }
 
     fn preference(&self, topic: &str, scope: Option<&str>) -> Observed {
-        let profile = self.customer.profile;
+        let profile = self.stated;
         if let Some(expiry) = profile.valid_until(self.at) {
             self.has_passed(expiry);
         }

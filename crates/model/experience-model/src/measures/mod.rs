@@ -168,8 +168,14 @@ impl<'a> Moment<'a> {
 
     fn open(&self, kind: MatterKind) -> impl Iterator<Item = &Matter> {
         self.customer.matters(kind).filter(|matter| {
-            self.knows(matter.origin.0) && !matter.closed.is_some_and(|closed| self.knows(closed))
+            self.knows(matter.origin.0) && !self.is_closed(matter.closed, &matter.pauses)
         })
+    }
+
+    /// Whether a matter has reached its last end, or is between an earlier one and its reopening.
+    fn is_closed(&self, closed: Option<Timestamp>, pauses: &[(Timestamp, Timestamp)]) -> bool {
+        closed.is_some_and(|closed| self.knows(closed))
+            || pauses.iter().any(|(closed, reopened)| self.knows(*closed) && !self.knows(*reopened))
     }
 
     fn contacts(&self, days: u32) -> usize {

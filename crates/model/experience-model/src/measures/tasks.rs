@@ -41,7 +41,7 @@ impl Moment<'_> {
                 return false;
             };
             // Nobody closes a conversation or a closed ticket, so these count for 30 days.
-            let is_open = || case.is_ticket && case.closed.is_none_or(|time| !self.knows(time));
+            let is_open = || case.is_ticket && !self.is_closed(case.closed, &case.pauses);
             last.answered.is_none_or(|time| !self.knows(time))
                 && (is_open() || self.is_within(last.asked, Span::MONTH))
         })

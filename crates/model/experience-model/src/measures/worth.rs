@@ -60,6 +60,10 @@ impl Moment<'_> {
     }
 
     pub(super) fn first_order(&self) -> Option<Timestamp> {
+        // The totals are those of the present, but only they have what a history lacks.
+        if self.is_past && !self.customer.is_truncated() {
+            return self.purchases().first().map(|purchase| purchase.time);
+        }
         let first = self.customer.totals.iter().filter_map(|(_, sum)| sum.first_order).min();
         first.filter(|time| self.knows(*time))
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use acquaint_profile::reading::{MatterKind, Side};
+use acquaint_profile::reading::{MatterKind, Scale, Side};
 use acquaint_profile::{Currency, Day, Money, Timestamp};
 use acquaint_story::Matter;
 use serde::{Deserialize, Serialize};
@@ -13,7 +13,7 @@ use crate::Moment;
 use crate::customer::{
     Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations, late, shortened,
 };
-use crate::settings::{Cause, MeasuredSurvey, Scale};
+use crate::settings::{Cause, MeasuredSurvey};
 use crate::span::Span;
 use crate::zone::{DAY_MS, HOUR_MS};
 
@@ -379,9 +379,13 @@ impl<'m, 'a> Writer<'m, 'a> {
         if let Some((time, score)) = case.peak_end {
             self.add_marked(time, &case.place, Fact::PeakEnd(score.0), case.inferred.peak_end);
         }
+        // Its end counts for the customer who has it now.
+        if case.has_moved {
+            return;
+        }
         // A ticket that is open again was closed before.
-        let ended = case.closed.or(case.reopened.last().copied());
-        let was_reopened = !case.reopened.is_empty();
+        let ended = case.closed.or(case.pauses.last().map(|(_, reopened)| *reopened));
+        let was_reopened = !case.pauses.is_empty();
         if let Some(ended) = ended.filter(|_| !case.is_waiting()) {
             let closed = case.closed.filter(|closed| case.has_opening && *closed >= case.opened);
             let resolution = closed.map(|closed| closed.0 - case.opened.0);

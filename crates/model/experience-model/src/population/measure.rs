@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::Timestamp;
-use acquaint_profile::reading::Data;
+use acquaint_profile::reading::{Data, Scale};
 
 use self::Basis::{Buyers, Each, Lapsed, Lost, Purchasers, Repeaters, Retained, Standing};
 use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score, Total};
@@ -15,7 +15,7 @@ use crate::Invalid;
 use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
 use crate::settings::MeasuredSurvey::{Ces, Csat, Nps, Review};
-use crate::settings::{MeasuredSurvey, Scale, Tone};
+use crate::settings::{MeasuredSurvey, Tone};
 use crate::zone::DAY_MS;
 
 /// The upper edges of the classes of durations in seconds, and their names.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
-use acquaint_profile::reading::Data;
+use acquaint_profile::reading::{Data, Scale};
 use acquaint_profile::{Currency, Day, Timestamp};
 
 use super::contribution::{DatedFact, Fact};
@@ -13,7 +13,6 @@ use super::kinds::STAGE;
 use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
 use crate::journey::SUPPORT;
 use crate::number::ONE;
-use crate::settings::Scale;
 use crate::{Contribution, Definitions, Invalid, Measure};
 
 /// The last days of a period that have groups, if a measure is computed again for each of them.

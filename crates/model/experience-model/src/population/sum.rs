@@ -3,11 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use acquaint_profile::reading::Scale;
+
 use super::contribution::Fact;
 use super::interval::{Interval, Sample};
 use super::measure::{EDGES, FEELING, POINTS, Shape, Term};
 use super::question::{Group, Unit};
-use crate::settings::{MeasuredSurvey, Scale};
+use crate::settings::MeasuredSurvey;
 use crate::{By, Contribution, Invalid, Number, Question};
 
 /// The maximum number of groups, over all currencies or scales.

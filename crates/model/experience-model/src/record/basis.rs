@@ -39,6 +39,6 @@ impl Basis {
 
 fn settings_hash(definitions: &Definitions, aliases: &Aliases) -> u64 {
     let (settings, mut hasher) = (&definitions.settings, Xxh3::new());
-    (&settings.touchpoints, &settings.scales, aliases).hash(&mut hasher);
+    (&settings.touchpoints, &settings.scales, &definitions.staged, aliases).hash(&mut hasher);
     hasher.finish()
 }

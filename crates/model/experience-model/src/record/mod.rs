@@ -16,7 +16,7 @@ pub use basis::Basis;
 pub use page::PageError;
 
 use crate::customer::{Event, is_event};
-use crate::{Definitions, History};
+use crate::{Definitions, History, Statements};
 
 /// One interaction in a record.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,6 +27,8 @@ pub struct Entry {
     pub arrival: Arrival,
     /// None for a message such as `identify`. It still has a place among the latest interactions.
     event: Option<Event>,
+    /// Its statements that stages read. They need the rules of its workspace, so its maker adds them.
+    pub statements: Option<Statements>,
 }
 
 /// The arrival of an interaction. Delays are milliseconds after its time.
@@ -62,7 +64,7 @@ impl Entry {
             bytes,
         };
         let event = is_event(reading).then(|| Event::of(reading, reading, definitions));
-        Some(Self { time: interaction.time, arrival, event })
+        Some(Self { time: interaction.time, arrival, event, statements: None })
     }
 
     /// Whether a public key has sent it, and its shelf. None unless it is notable.
@@ -76,6 +78,13 @@ impl Entry {
 impl History {
     /// The history of entries whose basis covers the definitions.
     pub fn of_entries(entries: impl Iterator<Item = Entry>, definitions: &Definitions) -> Self {
-        Self::of(entries.filter_map(|entry| entry.event), definitions)
+        let mut statements = Vec::new();
+        let events = entries.filter_map(|entry| {
+            statements.extend(entry.statements);
+            entry.event
+        });
+        let mut history = Self::of(events, definitions);
+        history.statements = statements;
+        history
     }
 }

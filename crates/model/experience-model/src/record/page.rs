@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Arrival, Entry};
 use crate::condition::Path;
-use crate::customer::{Event, Properties, Shape};
+use crate::customer::{Event, Properties, Shape, Statements};
 
 /// The memory that the lengths in a damaged page can claim.
 const DECODED_BYTES_MAX: usize = 256 << 20;
@@ -30,6 +30,8 @@ struct Page<Id, Values> {
     rows: Vec<Row<Id>>,
     /// The sequences of the events that have an id.
     sequences: Vec<Sequence>,
+    /// The statements of the rows that have any, by the indexes of these.
+    statements: BTreeMap<usize, Statements>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -82,6 +84,8 @@ impl Entry {
         let lengths = lists.iter().map(|list| list.len()).collect();
         let all = lists.iter().flat_map(|list| list.iter());
         let properties = all.map(|(path, values)| (paths.index(&path.0), values)).collect();
+        let numbered = entries.iter().enumerate();
+        let statements = numbered.filter_map(|(place, one)| Some((place, one.statements.clone()?)));
         let page = Page {
             shapes: shapes.values,
             paths: paths.values,
@@ -89,6 +93,7 @@ impl Entry {
             properties,
             rows,
             sequences,
+            statements: statements.collect(),
         };
         let written =
             bincode::serde::encode_into_std_write(page, bytes, bincode::config::standard());
@@ -98,11 +103,10 @@ impl Entry {
     /// The entries of a page.
     pub fn read_page(bytes: &[u8]) -> Result<Vec<Self>, PageError> {
         let config = bincode::config::standard().with_limit::<DECODED_BYTES_MAX>();
-        let (
-            Page::<MessageId, Vec<Value>> { shapes, paths, lengths, properties, rows, sequences },
-            _,
-        ) = bincode::serde::decode_from_slice(bytes, config)
-            .map_err(|error| PageError(error.to_string()))?;
+        let (page, _): (Page<MessageId, Vec<Value>>, _) =
+            bincode::serde::decode_from_slice(bytes, config)
+                .map_err(|error| PageError(error.to_string()))?;
+        let Page { shapes, paths, lengths, properties, rows, sequences, mut statements } = page;
         let properties = lists(&paths, &lengths, properties)?;
         let (mut entries, mut time) = (Vec::with_capacity(rows.len() + 1), Timestamp(0));
         let mut sequences = sequences.into_iter();
@@ -116,7 +120,8 @@ impl Entry {
                 Some(Event { time, sequence, message_id: id, shape, properties })
             });
             let event = event.map(|found| found.ok_or_else(|| PageError("invalid index".into())));
-            entries.push(Self { time, arrival, event: event.transpose()? });
+            let statements = statements.remove(&entries.len());
+            entries.push(Self { time, arrival, event: event.transpose()?, statements });
         }
         Ok(entries)
     }

@@ -1,15 +1,16 @@
 //! The settings of a workspace: its journey, and the points and edges of its measures.
 
 mod cause;
+mod subjects;
 mod survey;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use acquaint_profile::reading::Scale;
-use acquaint_profile::reading::plain_name;
+use acquaint_profile::reading::{Scale, plain_name};
 use serde_json::Value as Json;
 
 pub(crate) use cause::Cause;
+pub(crate) use subjects::Subjects;
 pub(crate) use survey::{MeasuredSurvey, Tone};
 
 use crate::condition::Source;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_experience_model::{Customer, Definitions, History};
+use acquaint_experience_model::{Customer, Definitions, History, Statements};
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Rollup, Sequence,
@@ -46,6 +46,7 @@ pub(crate) fn with_customer<T>(
     for reading in sent.iter().map(|interaction| Reading::of(interaction, &aliases)) {
         // A node can meet an interaction both in the timeline and in the index.
         (0..2).for_each(|_| history.add(&reading, &reading, definitions));
+        history.statements.extend(Statements::of(definitions, || Rollup::of(reading.interaction)));
     }
     with_history(sent, &history, definitions, ask)
 }

@@ -85,7 +85,7 @@ impl AnswerBook {
 
     /// Whether it has nothing.
     pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
+        self.entries.is_empty() && self.sums.is_empty()
     }
 
     /// Whether some scores are sums of messages, which can include replaced answers.

@@ -1,6 +1,7 @@
 //! Orders: all messages with one order id. Each renewal is an order of its own.
 
 mod delivery;
+mod revisions;
 
 use std::cmp::Reverse;
 
@@ -61,6 +62,8 @@ pub struct Order {
     pub(crate) subscription: Option<Box<Mention>>,
     /// Whether a refund under its id has failed, and is left out.
     pub has_failed_refund: bool,
+    /// The times at which a later message can have changed its amounts, or whether it counts.
+    pub revised: Vec<Timestamp>,
 }
 
 /// A step of an order.
@@ -160,6 +163,7 @@ fn order(
         is_invoice: step(first) == OrderStep::Placed && first.name.contains("invoice"),
         subscription: reports.iter().find_map(|one| one.subscription.clone()),
         has_failed_refund: false,
+        revised: revisions::times(&reports),
     };
     reports.into_iter().for_each(|report| order.add(report));
     order.steps.drain(..order.steps.len().saturating_sub(LIST_MAX));

@@ -33,7 +33,7 @@ use xxhash_rust::xxh3::Xxh3;
 use self::pages::Pages;
 use crate::Past;
 use crate::accounts::ties::ties_of;
-use crate::record::past::{past_with, visit_past};
+use crate::record::past::{past_with, statements, visit_past};
 
 /// The missing entries from which on one pass over the history is cheaper than finding them.
 const MISSING_MAX: u64 = 1_000;
@@ -214,7 +214,9 @@ fn entries_of(
 
 fn entry(context: &ReadContext<'_>, row: &Row, definitions: &Definitions) -> Option<Entry> {
     let reading = Reading::of(&row.interaction, &context.workspace.story.aliases);
-    Entry::of(&reading, row.bytes, definitions)
+    let mut entry = Entry::of(&reading, row.bytes, definitions)?;
+    entry.statements = statements(context, &row.interaction, definitions);
+    Some(entry)
 }
 
 /// A hash of the identifiers of a profile, and of the parts that its interactions come from.

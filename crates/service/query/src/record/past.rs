@@ -12,10 +12,11 @@ use acquaint_customer_view::{
     Depth, Folded, ReadContext, Row, WholeStory, is_complete, shelves, timeline,
 };
 use acquaint_error::Error;
-use acquaint_experience_model::{Customer, Definitions, History, ROUTINE_MAX};
+use acquaint_experience_model::{Customer, Definitions, History, ROUTINE_MAX, Statements};
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile, Timestamp};
+use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::Key;
 
 use crate::accounts::ties::memberships;
@@ -68,6 +69,7 @@ pub fn stored_past<'a>(
     let end = visit_past(context, folded, depth, |row| {
         let reading = Reading::of(&row.interaction, &context.workspace.story.aliases);
         history.add(&reading, &reading, definitions);
+        history.statements.extend(statements(context, &row.interaction, definitions));
         note(&row.interaction);
         interactions += 1;
         notable_bytes += if reading.role.shelf().is_some() { row.bytes } else { 0 };
@@ -78,6 +80,16 @@ pub fn stored_past<'a>(
         notable_bytes,
         ..past_with(context, view, folded, definitions, history)?
     })
+}
+
+/// The statements of an interaction that stages read, under the rules of its workspace.
+pub(super) fn statements(
+    context: &ReadContext<'_>,
+    interaction: &Interaction,
+    definitions: &Definitions,
+) -> Option<Statements> {
+    let rollup = || rollup_in(context.workspace, interaction);
+    interaction.is_counted().then(|| Statements::of(definitions, rollup)).flatten()
 }
 
 /// The past without any event, for conditions that read none.

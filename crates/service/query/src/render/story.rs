@@ -194,7 +194,7 @@ pub(crate) fn matter(
         opened_at: text(matter.opened),
         updated_at: matter.updated.to_string(),
         closed_at: text(matter.closed),
-        reopened: matter.reopened.len() as u64,
+        reopened: matter.pauses.len() as u64,
         agent: matter.agent,
         channel: matter.channel.to_string(),
         source: matter.sender.source,
