@@ -82,7 +82,7 @@ pub struct CustomerMatch {
     /// The number of orders. Absent if there are none, or they are not visible.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub orders: Option<u64>,
-    /// Their revenue as a decimal number, in the currency with the largest sum.
+    /// Their revenue as a decimal number, in the most used currency.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revenue: Option<String>,
     /// This currency.

@@ -735,7 +735,7 @@ export interface components {
              * @description The number of orders. Absent if there are none, or they are not visible.
              */
             orders?: number | null;
-            /** @description Their revenue as a decimal number, in the currency with the largest sum. */
+            /** @description Their revenue as a decimal number, in the most used currency. */
             revenue?: string | null;
             /** @description The words of the query that this customer does not match, in a partial search. */
             unmatched?: string[];

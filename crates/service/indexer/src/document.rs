@@ -216,7 +216,7 @@ fn activity_with(
     }
 }
 
-/// The number of all orders, and their value in the currency with the largest sum.
+/// The number of all orders, and their value in the most used currency.
 #[derive(Default)]
 struct Orders {
     count: u64,
@@ -227,11 +227,12 @@ struct Orders {
 impl Orders {
     fn of(context: &ReadContext<'_>, profile: &Profile) -> Self {
         let mut sum = Self::default();
+        let mut most = 0;
         for (currency, orders) in profile.orders(context.workspace.order_rules()) {
             sum.count += orders.counted.orders;
-            let revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
-            if revenue > sum.revenue {
-                sum.revenue = revenue;
+            if orders.counted.orders > most {
+                most = orders.counted.orders;
+                sum.revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
                 sum.currency = Some(currency.to_string()).filter(|code| code != NO_CURRENCY);
             }
         }

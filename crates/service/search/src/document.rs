@@ -144,7 +144,7 @@ pub struct ProfileDocument {
     /// The number of orders.
     #[serde(default)]
     pub orders: u64,
-    /// The value of the orders in millionths, in the currency with the largest sum.
+    /// The value of the orders in millionths, in the most used currency.
     #[serde(default)]
     pub revenue: i64,
     /// This currency.

@@ -15,7 +15,7 @@ pub enum Measure {
     Interactions,
     /// The number of orders.
     Orders,
-    /// The value of all orders, in the currency with the largest sum.
+    /// The value of all orders, in the most used currency.
     Revenue,
 }
 

@@ -90,6 +90,20 @@ async fn customers_are_found_by_what_they_are_remembered_for() {
     node.shutdown().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_revenue_is_in_the_most_used_currency() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    let orders = [("1", 40, "EUR"), ("2", 50, "EUR"), ("3", 900, "JPY")].map(|(id, sum, code)| {
+        json!({"type": "track", "messageId": id, "userId": "u-1", "event": "Order Completed",
+            "properties": {"order_id": id, "revenue": sum, "currency": code}})
+    });
+    ingest(&node, &orders).await;
+    let found = search(&node, "revenue:90").await.unwrap().customers;
+    assert_eq!(Vec::from_iter(found.iter().map(|one| one.currency.as_deref())), [Some("EUR")]);
+    node.shutdown().await;
+}
+
 /// Merged customers are one, and after the undo they are two again. The index continues after a
 /// restart.
 #[tokio::test(flavor = "multi_thread")]

@@ -8,7 +8,7 @@ use acquaint_customer_view::{
     EventNames, ReadContext, TimelineOptions, check_page, event_name, profile_id, timeline,
 };
 use acquaint_error::Error;
-use acquaint_profile::{Interaction, Kind, Timestamp};
+use acquaint_profile::{Interaction, Kind, Timestamp, Zone};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -47,7 +47,7 @@ pub(super) fn page(
     key: &ProfileKey,
     asked: &Parameters,
 ) -> Result<Answer, Error> {
-    let options = options(asked)?;
+    let options = options(asked, context.workspace.zone())?;
     let view = context.profile(key)?;
     let (parts, disclosed) = (context.extent(&view)?, context.disclosed(&view)?);
     let (id, mut events) = (profile_id(view.canonical), Vec::new());
@@ -62,7 +62,7 @@ pub(super) fn page(
     Ok(answer.about(context, &view))
 }
 
-fn options(asked: &Parameters) -> Result<TimelineOptions, Error> {
+fn options(asked: &Parameters, zone: &Zone) -> Result<TimelineOptions, Error> {
     let other_cursor = || invalid("next", "the cursor of a page with the same filters");
     let page = (!asked.next.is_empty()).then(|| asked.next.parse().map_err(|_| other_cursor()));
     let options = TimelineOptions {
@@ -75,8 +75,8 @@ fn options(asked: &Parameters) -> Result<TimelineOptions, Error> {
             "desc" | "" => false,
             _ => return Err(invalid("sort", "asc or desc")),
         },
-        from: time("start", &asked.start)?,
-        to: time("end", &asked.end)?,
+        from: time("start", &asked.start, zone)?,
+        to: time("end", &asked.end, zone)?,
         limit: asked.limit(PAGE_DEFAULT, PAGE_MAX)?,
         page: page.transpose()?,
         ..TimelineOptions::default()
@@ -85,14 +85,23 @@ fn options(asked: &Parameters) -> Result<TimelineOptions, Error> {
     Ok(options)
 }
 
-/// A date or a time of ISO 8601. Without an offset it is in UTC.
-fn time(name: &str, text: &str) -> Result<Option<Timestamp>, Error> {
+/// A date or a time of ISO 8601. Without an offset it is in the zone of the workspace.
+fn time(name: &str, text: &str, zone: &Zone) -> Result<Option<Timestamp>, Error> {
+    let read = |forms: [String; 2]| forms.iter().find_map(|one| Timestamp::parse_rfc3339(one).ok());
     // An unencoded `+` has become a space.
-    let forms = [text.replace(' ', "+"), text.into(), format!("{text}Z"), format!("{text}T00:00Z")];
-    match forms.iter().find_map(|form| Timestamp::parse_rfc3339(form).ok()) {
+    let exact = read([text.replace(' ', "+"), text.into()]);
+    let local = || read([format!("{text}Z"), format!("{text}T00:00Z")]);
+    match exact.or_else(|| local().map(|shown| instant(zone, shown))) {
         None if !text.is_empty() => Err(invalid(name, "2026-01-31 or 2026-01-31T12:00:00Z")),
         time => Ok(time),
     }
+}
+
+/// The instant at which the clocks of a zone show a time.
+fn instant(zone: &Zone, shown: Timestamp) -> Timestamp {
+    let with_offset_at = |at: Timestamp| Timestamp(shown.0 - (zone.on_the_clock(at).0 - at.0));
+    // The clocks can have changed between the two instants.
+    with_offset_at(with_offset_at(shown))
 }
 
 fn event(disclosed: &Disclosed<'_>, interaction: &Interaction, id: &str) -> Result<Event, Error> {
@@ -140,4 +149,25 @@ pub(super) fn metadata(
         .about(context, &view);
     answer.content.insert("segment_id", raw(&profile_id(view.canonical))?);
     Ok(answer)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+
+    #[test]
+    fn a_time_without_an_offset_is_in_the_zone_of_the_workspace() {
+        let zone = Zone::named("Europe/Berlin").unwrap();
+        for (text, expected) in [
+            ("2026-03-01", "2026-02-28T23:00:00Z"),
+            ("2026-03-29T01:30:00", "2026-03-29T00:30:00Z"),
+            ("2026-03-29T12:00:00", "2026-03-29T10:00:00Z"),
+            ("2026-03-01T12:00:00Z", "2026-03-01T12:00:00Z"),
+        ] {
+            let expected = Timestamp::parse_rfc3339(expected).ok();
+            assert_eq!(time("start", text, &zone).unwrap(), expected, "{text}");
+        }
+    }
 }
