@@ -40,6 +40,7 @@ export const PAGES = [
   ["merges", "/review/merges", "Separate…"],
   ["history", "/review/merges?recent=true", "Before"],
   ["what-if", whatIf("split", PHONE), "Then: 2 profiles"],
+  ["wrong-merge", `/wrong-merge?a=${encodeURIComponent(EMAIL)}`, "Not known"],
   ["sources", "/sources", "Accepted"],
   ["doctor", "/sources/doctor", "shared identifier"],
   ["erasures", "/erasures", "Customer to erase"],

@@ -55,3 +55,4 @@ mod worked_examples;
 mod workspaces;
 mod worst_day;
 mod written_bytes;
+mod wrong_merge;

@@ -56,6 +56,8 @@ const ROUTES = [
   ["get", "/v1/experience"],
   ["post", "/v1/experience/forecast"],
   ["get", "/v1/profiles/{key}/export"],
+  ["get", "/v1/identity/merges"],
+  ["get", "/v1/identity/wrong-merge"],
   ["post", "/v1/erasures/preview"],
   ["get", "/v1/erasures"],
   ["post", "/v1/annotation/history"],

@@ -51,8 +51,8 @@ pub struct MergeBody {
     /// The link of a merge, with its rule and its message. `b` is the identifier that has joined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link: Option<LinkBody>,
-    /// The keys for the `never_link` that ends the merge. They are profile ids if identifiers are
-    /// masked. Absent unless the merge is in force.
+    /// The keys for the `never_link` that ends the merge. Absent if the merge has ended, or if
+    /// identifiers are masked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<[String; 2]>,
     /// The signs that the merge may join two people, the gravest first.

@@ -1,4 +1,4 @@
-"""The calls of the client for people who share no identifier."""
+"""The calls of the client that review identity: duplicates and merges."""
 
 from __future__ import annotations
 
@@ -32,6 +32,10 @@ class DuplicateCalls:
     def duplicates(self, **query: str | float | None) -> models.DuplicatesBody:
         """A page of likely duplicates. It takes `above`, `limit`, `page`, `after` and `purpose`."""
         return cast(models.DuplicatesBody, self._request("GET", "/v1/duplicates", query))
+
+    def merges(self, **query: str | int | None) -> models.MergesBody:
+        """A page of merges, the doubtful ones first. It takes `limit`, `page` and `recent`."""
+        return cast(models.MergesBody, self._request("GET", "/v1/identity/merges", query))
 
     def preview_duplicates(
         self, above: float | None = None, *, accept: Sequence[str] = ()

@@ -21,6 +21,7 @@ from .models import (
     RetentionPolicy,
     RetentionPreviewBody,
     SubjectBody,
+    WrongMergeBody,
 )
 from .paths import path_of
 
@@ -41,6 +42,11 @@ class ErasureCalls:
         """The same as an HTML page that the person can read."""
         query = {"inferred": inferred, "format": "html"}
         return cast(str, self._request("GET", path_of("profiles", key, "export"), query))
+
+    def wrong_merge(self, a: str, b: str | None = None) -> WrongMergeBody:
+        """The signed report on two customers who were one. By default `b` has left `a` last."""
+        answer = self._request("GET", "/v1/identity/wrong-merge", {"a": a, "b": b})
+        return cast(WrongMergeBody, answer)
 
     def preview_erasure(
         self, keys: str | Iterable[str], *, mode: ErasureMode = "forget"

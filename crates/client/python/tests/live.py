@@ -219,6 +219,8 @@ held = client.export_subject(email)
 expect(held["profile"]["id"] == profile["id"], "export_subject", held)
 found = client.export_subject_page(email, inferred=True)
 expect("<bdi>Too slow</bdi>" in found, "export_subject_page", found)
+found = client.wrong_merge(email)["customers"]
+expect(found[0]["profileId"] == profile["id"], "wrong_merge", found)
 found = client.preview_erasure(email)["counts"]
 expect(found["interactions"] == len(held["interactions"]), "preview_erasure", found)
 receipt = client.erase([email], mode="suppress", wait=True)

@@ -27,6 +27,7 @@ import type {
   MatterKind,
   MattersPage,
   MergeRunBody,
+  MergesBody,
   OrdersPage,
   PreferencesBody,
   ProfileBody,
@@ -39,6 +40,7 @@ import type {
   TimelinePage,
   TraitHistoryBody,
   TrackingAnswer,
+  WrongMergeBody,
 } from "./models.js";
 import type {
   AnyMessage,
@@ -211,6 +213,11 @@ export class Client extends ExperienceCalls {
     return this.#request("GET", "/v1/duplicates", { query: options });
   }
 
+  /** A page of the merges, the doubtful ones first. Only a missing `next` ends the list. */
+  merges(options: PageOptions & { recent?: boolean } = {}): Promise<MergesBody> {
+    return this.#request("GET", "/v1/identity/merges", { query: { ...options } });
+  }
+
   /** The pairs that `mergeDuplicates` would merge, and those that it would leave. */
   previewDuplicates(above?: number, accept?: string[]): Promise<BulkMergeBody> {
     return this.#mergeSteps("preview", { above, accept });
@@ -284,6 +291,11 @@ export class Client extends ExperienceCalls {
   exportSubjectPage(key: string, options: SubjectOptions = {}): Promise<string> {
     const query = { ...options, format: "html" };
     return this.#request("GET", profile(key, "export"), { query, isPage: true, wait: EXPORT_S_MAX });
+  }
+
+  /** The signed report on two customers who were one. By default `b` has left `a` last. */
+  wrongMerge(a: string, b?: string): Promise<WrongMergeBody> {
+    return this.#request("GET", "/v1/identity/wrong-merge", { query: { a, b } });
   }
 
   /** What `erase` would remove. */

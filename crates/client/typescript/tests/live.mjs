@@ -223,6 +223,7 @@ await step("computed traits", async () => {
 await step("subject access, erasure and retention", async () => {
   const held = await client.exportSubject(email);
   assert.match(await client.exportSubjectPage(email, { inferred: true }), /<bdi>Too slow</);
+  assert.equal((await client.wrongMerge(email)).customers[0].profileId, held.profile.id);
   assert.equal((await client.previewErasure(email)).counts.interactions, held.interactions.length);
   const { id } = await client.erase([email], { mode: "suppress", wait: true });
   await assert.rejects(client.lookup(email), { code: "profile_not_found" });

@@ -120,8 +120,9 @@ pub(super) fn merge(merge: &MergeBody) -> String {
 }
 
 fn candidate(candidate: &MergeCandidateBody) -> String {
-    let join = command("facts add must-link", &candidate.profiles);
-    format!("{}\n  if one person: {join}\n", explain::refusal(&candidate.refusal))
+    let refusal = &candidate.refusal;
+    let join = command("facts add must-link", &[refusal.a.clone(), refusal.b.clone()]);
+    format!("{}\n  if one person: {join}\n", explain::refusal(refusal))
 }
 
 fn profiles(profiles: &[MergedProfileBody]) -> String {

@@ -50,11 +50,9 @@ fn in_force(
 ) -> Result<MergeBody, Error> {
     let link = link_body::accepted(context, step, false)?;
     let (known, joined) = (end(context, merge.known)?, end(context, merge.joined)?);
-    let is_masked = context.disclosure().hides_identifiers();
-    let key = |end: &MergedProfileBody| {
-        end.key.clone().filter(|_| !is_masked).unwrap_or_else(|| end.id.clone())
-    };
-    let keys = [key(&known), key(&joined)];
+    // A fact about a mask would separate nobody.
+    let keys = known.key.clone().zip(joined.key.clone()).map(<[String; 2]>::from);
+    let keys = keys.filter(|_| !context.disclosure().hides_identifiers());
     let customer = profile(context, view.canonical)?;
     // The id of the profile can be that of the joined identifier.
     let before = if customer.id == joined.id { known } else { customer.clone() };
@@ -66,7 +64,7 @@ fn in_force(
         fact,
         time: link.since.time.clone(),
         link: Some(link),
-        keys: Some(keys),
+        keys,
         doubts: merge.doubts.iter().copied().map(doubt).collect(),
         names: (merge.names.as_ref())
             .map(|names| names.each_ref().map(|name| PersonName::readable(name))),

@@ -213,6 +213,23 @@ async fn an_expired_message_is_unknown() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_erased_message_is_unknown() {
+    let surface = Surface::open().await;
+    let address = json!({"traits": {"email": "eva@example.com"}});
+    let alone = [message("a", (1, 8), json!({"userId": "eva"})), message("b", (1, 9), address)];
+    send(&surface, alone).await;
+    // An erasure leaves such a safeguard in the place of the message that had both.
+    let id = "ff00019b76da7c0000000000acc0a147";
+    let fact = json!({"id": id, "kind": "safeguard", "author": "erasure", "reason": "a test",
+        "time": time((5, 8)),
+        "safeguard": {"effect": "together", "keys": ["user_id:eva", "email:eva@example.com"]}});
+    let stated = surface.ask(&format!("PUT /v1/facts/{id}"), TOKEN, fact.to_string()).await;
+    assert_eq!(stated.status, 200, "{stated:?}");
+    let since = only_link(&surface).await["since"].take();
+    assert_eq!(since, json!({"time": time((5, 8)), "orEarlier": true, "unknown": "erased"}));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn masks_and_purposes_hold() {
     let surface = Surface::open().await;
     send(&surface, family()).await;
@@ -223,7 +240,10 @@ async fn masks_and_purposes_hold() {
     for route in ["GET /v1/identity/merges", "GET /v1/identity/doctor"] {
         let text = surface.ask(route, &masked, "").await.text;
         assert!(text.contains("shared_thing"), "{text}");
-        assert!(!["lena@", PHONE, "order-1"].iter().any(|value| text.contains(value)), "{text}");
+        assert!(
+            !["lena@", PHONE, "order-1", "\"keys\""].iter().any(|value| text.contains(value)),
+            "{text}"
+        );
     }
 
     let policy = json!({"policy": "[purpose.links]\nfields = [\"identifiers\", \"traits\"]\n"});
@@ -231,9 +251,4 @@ async fn masks_and_purposes_hold() {
     let page = surface.get("/v1/identity/merges?purpose=links").await.json();
     let since = &page["merges"][0]["link"]["since"];
     assert_eq!(*since, json!({"orEarlier": false, "unknown": "withheld"}));
-
-    let page = surface.ask("GET /v1/identity/merges", &masked, "").await.json();
-    state(&surface, "never_link", &page["merges"][0]["keys"]).await;
-    let why = surface.get("/v1/explain?a=user_id:eva&b=email:lena@example.com").await.json();
-    assert_eq!(why["verdict"], "refused");
 }
