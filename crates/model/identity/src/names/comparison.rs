@@ -1,8 +1,8 @@
 //! Compares names: whether they can be, or are, those of one person.
 
-use super::person_name::{Parts, words};
+use super::person_name::{GAPS, Parts, words};
 use super::spelling::{is_initial, is_same, is_unspaced};
-use super::{NameRules, PersonName, first_names};
+use super::{NameRules, PersonName, first_names, last_names};
 
 /// The result of a comparison of two names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,13 +16,6 @@ pub enum Agreement {
     Different,
 }
 
-/// The limit of a first word that cannot identify a last name: von, de, la, bin.
-const PARTICLE_BYTES_MAX: usize = 3;
-
-/// The shortest last name in which a typing error is recognised. Meyer is Meier, but Lee is not
-/// Lea.
-const SLIP_CHARS_MIN: usize = 5;
-
 impl NameRules {
     /// Compares two names. The order of the two does not matter.
     ///
@@ -31,6 +24,7 @@ impl NameRules {
     /// - Last names change by marriage. Different ones contradict nothing, but equal first names
     ///   then corroborate nothing.
     /// - First and last name may be exchanged.
+    /// - Gaps do not count: Xiao Ming is Xiaoming.
     #[must_use]
     pub fn compare(&self, a: &PersonName, b: &PersonName) -> Agreement {
         self.compare_texts(a.as_str(), b.as_str())
@@ -38,14 +32,57 @@ impl NameRules {
 
     /// Like [`compare`](Self::compare), for the texts of two names.
     pub(crate) fn compare_texts(&self, a: &str, b: &str) -> Agreement {
-        let (a, b) = (Parts::of(a), Parts::of(b));
+        let (a, b) = self.divided_alike(a, b);
+        if is_joined_last_first(a, b) || is_joined_last_first(b, a) {
+            return Agreement::Same;
+        }
         match self.first_names(a.first, b.first) {
-            Agreement::Same if last_names(a.last, b.last) == Agreement::Different => {
+            Agreement::Same if last_names::compare(a.last, b.last) == Agreement::Different => {
                 Agreement::Compatible
             }
             Agreement::Different => self.exchanged(a, b),
             agreement => agreement,
         }
+    }
+
+    /// Whether the texts of two names both have a last name, and these are surely two. Whether
+    /// that is a marriage or another person is for the caller to decide.
+    ///
+    /// It is false for parts of a double name, forms by gender, typing errors, names in two
+    /// scripts, and a last name that the other text has among its first names.
+    #[must_use]
+    pub fn have_two_last_names(&self, a: &str, b: &str) -> bool {
+        let (a, b) = self.divided_alike(a, b);
+        let is_exchanged = |a: Parts<'_>, b: Parts<'_>| {
+            words(a.first).any(|first| words(b.last).any(|last| is_same(first, last)))
+        };
+        last_names::are_two(a.last, b.last) && !is_exchanged(a, b) && !is_exchanged(b, a)
+    }
+
+    /// The parts of two names. A first name with a gap can have been taken for a full name, so one
+    /// text is divided later if that gives it the first name of the other.
+    fn divided_alike<'a>(&self, a: &'a str, b: &'a str) -> (Parts<'a>, Parts<'a>) {
+        let (of_a, of_b) = (Parts::of(a), Parts::of(b));
+        let like = |text: &'a str, own: Parts<'a>, other: Parts<'a>| {
+            let letters = |part: &str| words(part).map(str::len).sum::<usize>();
+            if letters(own.first) >= letters(other.first) {
+                return own;
+            }
+            let is_like = |parts: &Parts<'a>| self.is_same_without_gaps(parts.first, other.first);
+            Parts::later(text).find(is_like).unwrap_or(own)
+        };
+        (like(a, of_a, of_b), like(b, of_b, of_a))
+    }
+
+    /// Whether two first parts differ in their gaps at most. An initial makes no other name of a
+    /// known one: Daniel A. is not Daniela.
+    fn is_same_without_gaps(&self, a: &str, b: &str) -> bool {
+        let has_initial = |spaced: &str, joined: &str| {
+            spaced.rsplit_once(GAPS).is_some_and(|(name, last)| {
+                is_initial(last) && self.are_two_first_names(name, joined)
+            })
+        };
+        is_same(a, b) && !has_initial(a, b) && !has_initial(b, a)
     }
 
     /// Whether both texts are known first names of different people. Such names are no typing
@@ -63,7 +100,10 @@ impl NameRules {
         if is_short && self.can_abbreviate(first_a, first_b) {
             return Agreement::Compatible;
         }
-        if !is_short && (is_same(a, b) || self.are_forms(first_a, first_b)) {
+        if !is_short && self.is_same_without_gaps(a, b) {
+            return Agreement::Same;
+        }
+        if !is_short && self.are_forms(first_a, first_b) {
             let further = |part| words(part).skip(1);
             return self.further_names(further(a), further(b));
         }
@@ -88,7 +128,11 @@ impl NameRules {
         a: impl Iterator<Item = &'a str> + Clone,
         b: impl Iterator<Item = &'a str> + Clone,
     ) -> Agreement {
-        let agrees = |a: &str| b.clone().any(|b| self.can_abbreviate(a, b) || self.are_forms(a, b));
+        // Maria de Lourdes and Maria de Fatima share no further name.
+        let agrees = |a: &str| {
+            let is_one = |b: &str| self.can_abbreviate(a, b) || self.are_forms(a, b);
+            b.clone().any(|b| is_one(b) && !(a == b && last_names::is_particle(a)))
+        };
         let is_one_sided = a.clone().next().is_none() || b.clone().next().is_none();
         if is_one_sided || a.clone().any(agrees) { Agreement::Same } else { Agreement::Different }
     }
@@ -105,41 +149,20 @@ impl NameRules {
         if same(a.first, b.last) && same(b.first, a.last) {
             return Agreement::Same;
         }
-        // A last name alone in the field for the first name, or both names without a space between
-        // them, as in Chinese and Japanese.
-        let alone = |a: Parts<'_>, b: Parts<'_>| {
-            let rest = a.first.strip_prefix(b.last).unwrap_or("-");
-            a.last.is_empty() && !b.last.is_empty() && (rest.is_empty() || rest == b.first)
-        };
+        // A last name alone in the field for the first name.
+        let alone = |a: Parts<'_>, b: Parts<'_>| a.last.is_empty() && a.first == b.last;
         if alone(a, b) || alone(b, a) { Agreement::Compatible } else { Agreement::Different }
     }
+}
+
+/// Whether `a` is the last and the first name of `b` without a gap, as in Chinese and Japanese.
+fn is_joined_last_first(a: Parts<'_>, b: Parts<'_>) -> bool {
+    let has_both = !b.first.is_empty() && !b.last.is_empty() && !is_initial(b.last);
+    has_both && a.last.is_empty() && a.first.strip_prefix(b.last) == Some(b.first)
 }
 
 /// Whether the only word of `a` consists of the initials of `b`: JP is Jean-Paul.
 fn are_initials_of(a: &str, b: &str) -> bool {
     let initials = words(b).filter_map(|word| word.chars().next());
     words(b).count() > 1 && initials.eq(a.chars())
-}
-
-/// Whether one last name is the other with one letter added, omitted, changed or swapped.
-fn is_slip(a: &str, b: &str) -> bool {
-    let is_long = |text: &str| text.chars().count() >= SLIP_CHARS_MIN;
-    is_long(a)
-        && is_long(b)
-        && a.chars().next() == b.chars().next()
-        && strsim::osa_distance(a, b) == 1
-}
-
-/// Compares last names. A double name agrees with each of its parts. A name with a typing error
-/// agrees with the correct one.
-pub(super) fn last_names(a: &str, b: &str) -> Agreement {
-    if a.is_empty() || b.is_empty() {
-        return Agreement::Compatible;
-    }
-    let agrees = |a: &str, b: &str| {
-        let is_abbreviated = is_initial(a) && b.starts_with(a) || is_initial(b) && a.starts_with(b);
-        is_abbreviated || a.len() > PARTICLE_BYTES_MAX && is_same(a, b) || is_slip(a, b)
-    };
-    let is_shared = words(a).any(|a| words(b).any(|b| agrees(a, b)));
-    if is_same(a, b) || is_shared { Agreement::Same } else { Agreement::Different }
 }

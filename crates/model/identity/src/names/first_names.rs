@@ -24,7 +24,7 @@ impl Table {
     fn read() -> Self {
         let mut table = Self { groups: Vec::new(), names: BTreeMap::new() };
         for name in FIRST_NAMES.split_whitespace() {
-            table.names.insert(name.to_owned(), Vec::new());
+            table.names.insert(spelling::words(name).concat(), Vec::new());
         }
         let lines = FORMS.iter().flat_map(|file| file.lines());
         for line in lines.filter(|line| !line.starts_with('#')) {
@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn the_files_have_the_form_that_the_table_expects() {
         for name in FIRST_NAMES.split_whitespace() {
-            assert_eq!(spelling::words(name), [name], "first_names.txt");
+            assert_eq!(spelling::words(name).len(), 1, "first_names.txt: {name}");
         }
         for group in &TABLE.groups {
             assert!(group.len() > 1 && group.iter().all(|name| !name.is_empty()), "{group:?}");

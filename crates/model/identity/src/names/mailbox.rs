@@ -1,7 +1,6 @@
 //! The name that an email address contains.
 
-use super::comparison::last_names;
-use super::{Agreement, NameRules, PersonName, first_names, spelling};
+use super::{Agreement, NameRules, PersonName, first_names, last_names, spelling};
 
 /// The shortest first name that is recognised within a longer word.
 const NAME_CHARS_MIN: usize = 4;
@@ -87,7 +86,7 @@ impl NameRules {
         let is_other = |word: &String| {
             word.chars().count() >= NAME_CHARS_MIN
                 && first_names::is_known(word)
-                && last_names(word, name.last()) != Agreement::Same
+                && last_names::compare(word, name.last()) != Agreement::Same
         };
         if has_other_words && mailbox.iter().any(is_other) {
             return MailboxName::Other;

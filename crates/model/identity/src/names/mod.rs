@@ -15,6 +15,8 @@ mod comparison;
 mod first_names;
 #[cfg(test)]
 mod fuzz;
+mod keyboards;
+mod last_names;
 mod mailbox;
 mod person_name;
 mod reading;

@@ -32,7 +32,7 @@ impl PersonName {
     /// The text of a name for people to read: `Anna Maria Kowalska`.
     #[must_use]
     pub fn readable(text: &str) -> String {
-        let capitalised = text.split('|').flat_map(words).map(|word| {
+        let capitalised = words(text).map(|word| {
             let mut letters = word.chars();
             letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
         });
@@ -70,6 +70,9 @@ impl fmt::Display for PersonName {
     }
 }
 
+/// The characters between the words of the text of a name.
+pub(super) const GAPS: [char; 2] = [' ', '|'];
+
 /// The two parts of the text of a name. Either may be empty.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Parts<'a> {
@@ -82,9 +85,18 @@ impl<'a> Parts<'a> {
         let (first, last) = text.split_once('|').unwrap_or((text, ""));
         Self { first, last }
     }
+
+    /// The ways to divide the text of a name later than it is, from the earliest on. A first part
+    /// then has the bar as a gap.
+    pub(super) fn later(text: &'a str) -> impl Iterator<Item = Self> {
+        let bar = text.find('|').filter(|bar| *bar > 0);
+        let ends = text.match_indices(' ').map(|(at, _)| at).chain([text.len()]);
+        ends.filter(move |end| bar.is_some_and(|bar| *end > bar))
+            .map(|end| Self { first: &text[..end], last: text[end..].trim_start() })
+    }
 }
 
 /// The words of a part.
 pub(super) fn words(part: &str) -> impl Iterator<Item = &str> + Clone {
-    part.split(' ').filter(|word| !word.is_empty())
+    part.split(GAPS).filter(|word| !word.is_empty())
 }

@@ -7,6 +7,12 @@ use super::{NameRules, PersonName, first_names, spelling};
 /// The limit of a field. Longer ones contain no name.
 const FIELD_BYTES_MAX: usize = 4 * PersonName::BYTES_MAX;
 
+/// Words that begin a first name and are none alone: Abd Allah and Abd Rahman are two people.
+const FIRST_NAME_BEGINNINGS: [&str; 13] = [
+    "abd", "abdal", "abdel", "abdu", "abdul", "abdur", "abou", "abu", "thi", "xiao", "عبد", "ابو",
+    "ام",
+];
+
 /// The fields of a message that contain a name, unchanged.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NameFields<'a> {
@@ -39,6 +45,9 @@ impl NameRules {
             }
         }
         let has_last = !last.is_empty();
+        if !is_full && !has_last && is_one_hyphenated_name(fields.first.unwrap_or(""), &first) {
+            first = vec![first.concat()];
+        }
         // Each change removes a word or moves it to the last name, so this ends.
         while self.clean(&mut first)
             | self.clean(&mut last)
@@ -106,6 +115,16 @@ impl NameRules {
     }
 }
 
+/// Whether a field is one first name with a hyphen, such as Ji-ho, that [`split`] would take for a
+/// full name.
+fn is_one_hyphenated_name(field: &str, words: &[String]) -> bool {
+    let has_hyphen = field.contains(['-', '\u{2010}', '\u{2011}', '\u{2013}']);
+    let is_unknown = |word: &String| !spelling::is_initial(word) && !first_names::is_known(word);
+    has_hyphen
+        && !field.trim().contains(|one: char| one.is_whitespace() || one == ',')
+        && words.first().is_some_and(is_unknown)
+}
+
 /// Whether the word is one letter, three times or more, as in `xxx`.
 fn is_repeated_letter(word: &str) -> bool {
     let first = word.chars().next().unwrap_or(' ');
@@ -141,6 +160,7 @@ fn split(first: &mut Vec<String>, last: &mut Vec<String>, is_full: bool) -> bool
         return false;
     }
     let leading = first.iter().take_while(|word| is_first_name(word)).count();
+    let leading = leading.max(begun_name_words(first));
     if leading == first.len() {
         if is_full {
             last.extend(first.pop());
@@ -155,6 +175,15 @@ fn split(first: &mut Vec<String>, last: &mut Vec<String>, is_full: bool) -> bool
         *last = first.split_off(leading.max(1));
     }
     true
+}
+
+/// The number of words of a first name that begins with a word such as Abd. Zero for other names.
+fn begun_name_words(name: &[String]) -> usize {
+    match name {
+        [first, article, _, ..] if first == "abd" && matches!(article.as_str(), "al" | "el") => 3,
+        [first, _, ..] if FIRST_NAME_BEGINNINGS.contains(&first.as_str()) => 2,
+        _ => 0,
+    }
 }
 
 /// Whether the words are nothing but phrases of the list.

@@ -1,8 +1,7 @@
 //! Typing errors in first names.
 
-use super::comparison::last_names;
 use super::person_name::{Parts, words};
-use super::{Agreement, NameRules};
+use super::{Agreement, NameRules, last_names};
 
 /// The shortest first name in which one typing error is recognised, and two.
 const ONE_EDIT_CHARS_MIN: usize = 4;
@@ -28,7 +27,7 @@ impl NameRules {
         let (one, other) = differing.next()?;
         if differing.next().is_some()
             || self.are_two_first_names(one, other)
-            || last_names(a.last, b.last) == Agreement::Different
+            || last_names::compare(a.last, b.last) == Agreement::Different
         {
             return None;
         }
@@ -51,7 +50,7 @@ impl NameRules {
 }
 
 /// Whether the only edit between two words swaps two letters or doubles one.
-fn is_swapped_or_doubled(short: &[char], long: &[char]) -> bool {
+pub(super) fn is_swapped_or_doubled(short: &[char], long: &[char]) -> bool {
     if short.len() == long.len() {
         return short.iter().zip(long).filter(|(a, b)| a != b).count() == 2;
     }
