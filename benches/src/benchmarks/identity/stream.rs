@@ -85,6 +85,7 @@ impl Message {
             day: *evidence.days.first().expect("a message has a day"),
             first_name: evidence.first_names.keys().next().cloned(),
             birth_date: evidence.birth_dates.keys().next().cloned(),
+            identified_at: evidence.identified_at,
         };
         Self { silent: evidence.without_contributions(), contribution }
     }

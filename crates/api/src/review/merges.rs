@@ -55,6 +55,9 @@ pub struct MergeBody {
     /// identifiers are masked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<[String; 2]>,
+    /// Of a split: the ids of two customers whom it has separated, for the report of a wrong merge.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub separated: Option<[String; 2]>,
     /// The signs that the merge may join two people, the gravest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub doubts: Vec<MergeDoubt>,

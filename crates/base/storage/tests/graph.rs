@@ -38,6 +38,7 @@ fn evidence(numbers: &BTreeSet<u8>, day: u32) -> Evidence {
         days: BTreeSet::from([Day(day)]),
         first_names: BTreeMap::new(),
         birth_dates: BTreeMap::new(),
+        identified_at: None,
     }
 }
 

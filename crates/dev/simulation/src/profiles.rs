@@ -199,6 +199,7 @@ fn ingest_message(
             day: Day(time.day().0),
             first_name: None,
             birth_date: None,
+            identified_at: None,
         },
         interaction,
     })

@@ -62,18 +62,19 @@ mod worklist;
 pub use epoch_build::{BuildStep, EpochBuild};
 pub use model::{
     ALGORITHM, AttributionRow, Beginning, BuildCursor, BuildingEpoch, Candidate, CandidateRow,
-    Cause, Class, CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange, Doubt,
-    EXTENT_ROWS_MAX, Effects, EpochsRow, Evidence, EvidenceIdentifier, Explanation, ExtentRow,
-    FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId,
-    IdentifierRow, InvalidId, KeptOwners, KeyId, KeyPattern, LAYER_MAX, LinkRow, LinkRule,
-    LoginRow, Lookup, Matching, MatchingFunction, MatchingKey, MatchingRow, MatchingTable, Member,
-    MemberIdentifier, MemberRow, Merge, NamespaceRule, Origin, OwnershipPeriod, PendingRow,
-    Placement, ProfileChange, ProfileRow, ProfileView, Rank, Reader, Reason, Refusal, Refused,
-    RetiringEpoch, RevokedMessage, RevokedRow, RowKey, RowPrefix, RowValue, Rules, RulesRow,
-    SAFEGUARDS_PER_VERTEX_MAX, SHARERS_SHOWN_MAX, SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX,
-    SUBGRAPH_VERTICES_PER_RANK_MAX, Safeguard, SafeguardsRow, Scope, Sharing, Sighting, SortedMap,
-    Source, SourceId, Stage, Statement, Step, Stopped, StrandId, StrandPart, Subgraph,
-    SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow, Trust, Undo, ValueId, VertexRow,
+    Cause, Class, CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange,
+    Description, Doubt, EXTENT_ROWS_MAX, Effects, EpochsRow, Evidence, EvidenceIdentifier,
+    Explanation, ExtentRow, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, HubSide,
+    IDENTIFIERS_SHOWN_MAX, IdentifierId, IdentifierRow, InvalidId, KeptOwners, KeyId, KeyPattern,
+    LAYER_MAX, LinkRow, LinkRule, LoginRow, Lookup, Matching, MatchingFunction, MatchingKey,
+    MatchingRow, MatchingTable, Member, MemberIdentifier, MemberRow, Merge, Moment, NamespaceRule,
+    Origin, OwnershipPeriod, PendingRow, Placement, ProfileChange, ProfileRow, ProfileView, Rank,
+    Reader, Reason, Refusal, Refused, RetiringEpoch, RevokedMessage, RevokedRow, RowKey, RowPrefix,
+    RowValue, Rules, RulesRow, SAFEGUARDS_PER_VERTEX_MAX, SHARERS_SHOWN_MAX, SUBGRAPH_REFUSED_MAX,
+    SUBGRAPH_VERTICES_MAX, SUBGRAPH_VERTICES_PER_RANK_MAX, Safeguard, SafeguardsRow, Scope,
+    Sharing, Sighting, SortedMap, Source, SourceId, Stage, Statement, Step, Stopped, StrandId,
+    StrandPart, Subgraph, SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow, Trust, Undo,
+    ValueId, VertexRow,
 };
 pub use names::{Agreement, MailboxName, NameFields, NameRules, PersonName};
 pub use ownership::periods::PERIODS_MAX;

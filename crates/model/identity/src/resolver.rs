@@ -46,6 +46,7 @@ use crate::worklist::Worklist;
 ///     day: Day(20_000),
 ///     first_name: Some("ada".to_owned()),
 ///     birth_date: None,
+///     identified_at: None,
 /// });
 ///
 /// let rules = Rules::standard(&[("user_id", true), ("email", false)]);

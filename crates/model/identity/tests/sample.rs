@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use acquaint_identity::{
     Day, Evidence, EvidenceIdentifier, IdentifierId, KeyId, Matching, MatchingFunction,
-    MatchingKey, NameFields, NameRules, Rank, Rules, Source, StrandId, Trust, ValueId,
+    MatchingKey, Moment, NameFields, NameRules, Rank, Rules, Source, StrandId, Trust, ValueId,
 };
 use serde_json::Value;
 
@@ -89,7 +89,6 @@ pub(crate) fn message(json: &Value) -> Option<Evidence> {
         last: one_of(["/traits/lastName", "/context/traits/lastName"]),
         full: None,
     });
-    let name = name.filter(|name| !name.first().is_empty());
     let date = one_of(["/traits/birthday", "/context/traits/birthday"]);
     let date = date.filter(|date| names.is_birth_date(date));
     Some(Evidence {
@@ -106,6 +105,9 @@ pub(crate) fn message(json: &Value) -> Option<Evidence> {
             .into_iter()
             .collect(),
         birth_dates: date.map(|date| (date.to_owned(), days.clone())).into_iter().collect(),
+        identified_at: (text("/userId").and(text("/traits/email")))
+            .and(text("/timestamp"))
+            .map(moment),
         days,
     })
 }
@@ -168,6 +170,11 @@ fn mailbox(address: &str) -> String {
         "gmail.com" | "googlemail.com" => format!("{}@gmail.com", user.replace('.', "")),
         _ => format!("{user}@{domain}"),
     }
+}
+
+/// A place in time that sorts as an RFC 3339 time in UTC with milliseconds does.
+fn moment(time: &str) -> Moment {
+    Moment(time.chars().filter(char::is_ascii_digit).collect::<String>().parse().unwrap(), 0)
 }
 
 /// The day of an RFC 3339 time in UTC.

@@ -158,7 +158,8 @@ impl ReadContext<'_> {
         rank: Rank,
         is_public: bool,
     ) -> Result<Option<&'v str>, Error> {
-        let own = view.members.iter().filter(|one| one.rank == rank && one.scope == Scope::All);
+        let is_present = |one: &&Member| matches!(one.scope, Scope::All | Scope::Strands);
+        let own = view.members.iter().filter(|one| one.rank == rank).filter(is_present);
         let mut remaining = Vec::new();
         for member in own.take(MEMBERS_MAX) {
             let trust = self.row_of(member.vertex)?.map(|row| row.trust());

@@ -37,5 +37,6 @@ pub use accepted::accepted_message;
 pub use annotations::Occasion;
 pub use batcher::gather::ingest;
 pub use ingest::{Ingest, Messages, PreferenceLookup, stored_source};
+pub use normalize::contribution::of as contribution_of;
 pub use options::{Ack, Attempt, IngestOptions};
 pub use statements::{CopyCursor, StoredOptOut, lasting_copies};

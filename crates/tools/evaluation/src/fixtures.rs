@@ -30,6 +30,7 @@ pub(crate) fn seen(
             day: Day(day),
             first_name: None,
             birth_date: None,
+            identified_at: None,
         };
         state.add(&contribution);
     }

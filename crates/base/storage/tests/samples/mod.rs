@@ -123,6 +123,7 @@ pub(crate) fn evidence() -> identity::Evidence {
         days: days.clone(),
         first_names: BTreeMap::from([("ada".to_owned(), days.clone())]),
         birth_dates: BTreeMap::from([("1990-12-10".to_owned(), days)]),
+        identified_at: Some(identity::Moment(1_738_368_000_000, 7)),
     }
 }
 
@@ -134,6 +135,7 @@ pub(crate) fn contribution() -> identity::Contribution {
         day: identity::Day(20_119),
         first_name: Some("ada".to_owned()),
         birth_date: None,
+        identified_at: None,
     }
 }
 
@@ -230,7 +232,14 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
                 stated: 2,
                 recurring: identity::SortedMap::from([(identity::Rank(2), 1)]),
                 guests: 4,
-                owner_name: Some("ada".to_owned()),
+                sharers: BTreeSet::from([other]),
+                replaced: BTreeSet::from([vertex]),
+                lent_days: BTreeMap::from([(other, BTreeSet::from([identity::Day(20_119)]))]),
+                person: identity::Description {
+                    names: BTreeSet::from(["ada".to_owned()]),
+                    birth_dates: BTreeSet::from(["1990-12-10".to_owned()]),
+                },
+                foreign: BTreeSet::from([identity::ValueId::of("ben")]),
                 claims: identity::SortedMap::from([(identity::Rank(1), 3)]),
                 mails: identity::SortedMap::new(),
                 neighbours: identity::SortedMap::from([

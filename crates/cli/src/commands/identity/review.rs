@@ -97,9 +97,9 @@ fn list(entries: impl Iterator<Item = String>, none: &str, has_more: bool) -> St
 
 /// A merge with its link, and the commands for the case that it is wrong.
 pub(super) fn merge(merge: &MergeBody) -> String {
-    let time = merge.time.as_deref().map_or_else(|| "time unknown".to_owned(), minute);
+    let time = merge.time.as_deref().map(minute).unwrap_or_default();
     let doubts = Vec::from_iter(merge.doubts.iter().map(|doubt| doubt.says())).join(", ");
-    let mut text = format!("{time}  {} {doubts}", merge.kind.as_str()).trim_end().to_owned();
+    let mut text = format!("{time}  {} {doubts}", merge.kind.as_str()).trim().to_owned();
     if let Some([own, other]) = &merge.names {
         text.push_str(&format!(": {} and {}", printable(own), printable(other)));
     }
@@ -112,9 +112,8 @@ pub(super) fn merge(merge: &MergeBody) -> String {
     if let Some(keys) = &merge.keys {
         lines.push(format!("  if wrong: {}", command("facts add never-link", keys)));
         lines.push(format!("  and then: {}", command("identity wrong-merge", keys)));
-    } else if let [a, b] = &merge.new[..] {
-        let ids = [a.id.clone(), b.id.clone()];
-        lines.push(format!("  report: {}", command("identity wrong-merge", &ids)));
+    } else if let Some(ids) = &merge.separated {
+        lines.push(format!("  report: {}", command("identity wrong-merge", ids)));
     }
     lines.join("\n") + "\n"
 }

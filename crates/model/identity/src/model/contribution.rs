@@ -9,6 +9,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{Day, Trust};
 
+/// The place of a message in time: its millisecond since the Unix epoch, and its sequence in it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Moment(pub i64, pub u64);
+
 /// The contribution of one message to the evidence of its strand.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contribution {
@@ -20,8 +24,10 @@ pub struct Contribution {
     pub from_mail: bool,
     /// The day of the message.
     pub day: Day,
-    /// The first name in the message, in lower case.
+    /// The name in the message, as the text of a `PersonName`.
     pub first_name: Option<String>,
     /// The birth date in the message (`YYYY-MM-DD`).
     pub birth_date: Option<String>,
+    /// The time of the message, if it gives a login its address. A later one replaces the address.
+    pub identified_at: Option<Moment>,
 }

@@ -17,7 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{Contribution, Day, IdentifierId, KeyId, Rank, RowKey, Source, StrandId};
+use crate::model::{
+    Contribution, Day, IdentifierId, KeyId, Moment, Rank, RowKey, Source, StrandId,
+};
 
 /// The limit of distinct first names, and of distinct birth dates, per (strand, source). More than
 /// this is a shared device or a broken sender, and both are detected long before.
@@ -74,10 +76,12 @@ pub struct Evidence {
     pub from_mail: bool,
     /// The distinct days on which the strand was seen: the strength of its links.
     pub days: BTreeSet<Day>,
-    /// The first names in its messages, in lower case, with their days.
+    /// The names in its messages, with their days.
     pub first_names: BTreeMap<String, BTreeSet<Day>>,
     /// The birth dates in its messages (`YYYY-MM-DD`), with their days.
     pub birth_dates: BTreeMap<String, BTreeSet<Day>>,
+    /// The time of the latest message that gave its login the address.
+    pub identified_at: Option<Moment>,
 }
 
 impl Evidence {
@@ -101,6 +105,7 @@ impl Evidence {
             days: BTreeSet::new(),
             first_names: BTreeMap::new(),
             birth_dates: BTreeMap::new(),
+            identified_at: None,
         }
     }
 
@@ -109,6 +114,7 @@ impl Evidence {
         let on_day = |value| (value, std::slice::from_ref(&contribution.day));
         let mut changed =
             self.raise(contribution.trust, contribution.alias, contribution.from_mail);
+        changed |= self.identify(contribution.identified_at);
         changed |= add_day(&mut self.days, contribution.day);
         changed |= add_traits(&mut self.first_names, contribution.first_name.iter().map(on_day));
         changed | add_traits(&mut self.birth_dates, contribution.birth_date.iter().map(on_day))
@@ -162,6 +168,7 @@ impl Evidence {
     /// Adds the other state, within the limits. Returns false if it changes nothing.
     fn unite(&mut self, other: &Self) -> bool {
         let mut changed = self.raise(other.trust, other.alias, other.from_mail);
+        changed |= self.identify(other.identified_at);
         for day in &other.days {
             changed |= add_day(&mut self.days, *day);
         }
@@ -178,6 +185,12 @@ impl Evidence {
         changed
     }
 
+    fn identify(&mut self, at: Option<Moment>) -> bool {
+        let is_later = at > self.identified_at;
+        self.identified_at = self.identified_at.max(at);
+        is_later
+    }
+
     /// The key of its row.
     pub(crate) fn key(&self) -> RowKey {
         RowKey::Evidence { strand: self.strand, source: self.source.id() }
@@ -187,6 +200,11 @@ impl Evidence {
     pub(crate) fn index_key(&self, vertex: KeyId) -> RowKey {
         let (trust, strand, source) = (self.trust, self.strand, self.source.id());
         RowKey::VertexEvidence { vertex, trust, strand, source }
+    }
+
+    /// Whether it has a name or a birth date.
+    pub(crate) fn describes_person(&self) -> bool {
+        !self.first_names.is_empty() || !self.birth_dates.is_empty()
     }
 
     /// Whether it may link two values of an exclusive namespace.

@@ -36,6 +36,10 @@ pub enum Reason {
     PublicSource,
     /// The holder of the login gave the value for another person.
     ForAnother,
+    /// The two sides have different last names, and nothing says that one person has married.
+    LastNames(String, String),
+    /// The login gave the address on one day only, and replaced it on that day.
+    Replaced,
 }
 
 /// The rule that accepted a link. The order of the variants is the order of strength.

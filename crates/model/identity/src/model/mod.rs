@@ -4,6 +4,7 @@
 
 mod build_cursor;
 mod contribution;
+mod description;
 mod effects;
 mod evidence;
 mod explanation;
@@ -25,7 +26,8 @@ pub(crate) mod vendor_ids;
 mod view;
 
 pub use build_cursor::BuildCursor;
-pub use contribution::Contribution;
+pub use contribution::{Contribution, Moment};
+pub use description::Description;
 pub use effects::{Cause, Effects, ProfileChange};
 pub use evidence::{DAYS_MAX, Evidence, EvidenceIdentifier, TRAIT_VALUES_MAX, Trust};
 pub use explanation::{

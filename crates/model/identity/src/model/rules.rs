@@ -328,18 +328,9 @@ impl Rules {
         self.names.compare_texts(a, b) == Agreement::Same
     }
 
-    /// Whether the names are given, and all of them are those of others than the owner.
-    pub(crate) fn is_another<'a>(
-        &self,
-        owner: &str,
-        names: impl IntoIterator<Item = &'a String>,
-    ) -> bool {
-        let mut names = names.into_iter().peekable();
-        let is_owner = |name: &String| {
-            self.near_name(owner, name)
-                || self.names.is_misspelled(owner, name, self.typo_edits_max)
-        };
-        names.peek().is_some() && !names.any(is_owner)
+    /// Whether two names at one identifier are those of one person. In doubt they are.
+    pub(crate) fn is_like(&self, a: &str, b: &str) -> bool {
+        self.near_name(a, b) || self.names.is_misspelled(a, b, self.typo_edits_max)
     }
 
     /// Whether all links from the vertex to neighbours of the rank stop.

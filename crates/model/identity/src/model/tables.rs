@@ -14,9 +14,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    BuildCursor, Class, Day, Evidence, EvidenceIdentifier, FactId, FactRow, IdentifierId, KeyId,
-    MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules, SafeguardsRow, Scope, SortedMap,
-    Source, StrandPart, Trust,
+    BuildCursor, Class, Day, Description, Evidence, EvidenceIdentifier, FactId, FactRow,
+    IdentifierId, KeyId, MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules,
+    SafeguardsRow, Scope, SortedMap, Source, StrandPart, Trust, ValueId,
 };
 
 /// A vertex of the graph.
@@ -58,11 +58,20 @@ pub struct VertexRow {
     pub co_occurring: BTreeSet<KeyId>,
     /// Of a login: the number of kiosks that it was seen with.
     pub kiosks: u32,
-    /// Of a mailbox: the number of its logins that were used on one day and with no other mailbox,
-    /// as by guests of a shop.
+    /// Of a mailbox: the number of its owner's logins that were used on one day and with no other
+    /// mailbox, as by a guest of a shop.
     pub guests: u32,
-    /// Of a mailbox that others gave with names of their own: the name of its owner.
-    pub owner_name: Option<String>,
+    /// Of a mailbox: the logins that it does not link to, if they are few.
+    pub sharers: BTreeSet<KeyId>,
+    /// Of a login: the mailboxes that it gave on one day only, and replaced on that day.
+    pub replaced: BTreeSet<KeyId>,
+    /// Of a login: the assets with which it was used for another person, each with these days.
+    pub lent_days: BTreeMap<KeyId, BTreeSet<Day>>,
+    /// The person of its profile, by the most trusted evidence. A phone or card has its main user
+    /// here if its owner has no name.
+    pub person: Description,
+    /// Of a mailbox or an asset: the names and birth dates of others than its owner.
+    pub foreign: BTreeSet<ValueId>,
     /// The number of its strands that are attributed separately.
     pub attributed_strands: u32,
     /// The class: how its evidence lets it link.
@@ -99,7 +108,11 @@ impl VertexRow {
             co_occurring: BTreeSet::new(),
             kiosks: 0,
             guests: 0,
-            owner_name: None,
+            sharers: BTreeSet::new(),
+            replaced: BTreeSet::new(),
+            lent_days: BTreeMap::new(),
+            person: Description::default(),
+            foreign: BTreeSet::new(),
             attributed_strands: 0,
             class: Class::Plain,
             placement: Placement::Profile { root: vertex },
@@ -124,14 +137,29 @@ impl VertexRow {
         self.blocked_by_rule || self.blocks > 0
     }
 
-    /// Whether this is a login that acts for others, and the other vertex one of theirs.
+    /// Whether this is a login that gave the other vertex for another person, or by mistake.
     #[must_use]
-    pub(crate) fn is_foreign_to_staff(&self, other: KeyId) -> bool {
-        match &self.class {
-            Class::Staff { own } => !own.contains(&other),
-            Class::Proxy { foreign, .. } => foreign.contains(&other),
-            _ => false,
-        }
+    pub(crate) fn is_foreign_to_login(&self, other: KeyId) -> bool {
+        self.replaced.contains(&other)
+            || match &self.class {
+                Class::Staff { own } => !own.contains(&other),
+                Class::Proxy { foreign, .. } => foreign.contains(&other),
+                _ => false,
+            }
+    }
+
+    /// Whether it is one person's on all days, and no other name was given with it.
+    #[must_use]
+    pub fn has_one_user(&self) -> bool {
+        self.foreign.is_empty()
+            && matches!(self.placement, Placement::Profile { .. } | Placement::Owned { .. })
+    }
+
+    /// Whether it is an asset that others than its owner have used. It then has a profile of
+    /// its own, with those of their messages that nothing else gives to a customer.
+    #[must_use]
+    pub fn is_lent(&self) -> bool {
+        !self.foreign.is_empty() && matches!(self.placement, Placement::Owned { .. })
     }
 
     /// Whether no evidence links the vertex: it is blocked, or an operator split it off.

@@ -57,6 +57,16 @@ impl PersonName {
         self.parts().last
     }
 
+    /// Whether the text of a name has a first name.
+    pub(crate) fn has_first(text: &str) -> bool {
+        !Parts::of(text).first.is_empty()
+    }
+
+    /// Whether the text of a name has a last name.
+    pub(crate) fn has_last(text: &str) -> bool {
+        !Parts::of(text).last.is_empty()
+    }
+
     pub(super) fn parts(&self) -> Parts<'_> {
         Parts::of(&self.0)
     }

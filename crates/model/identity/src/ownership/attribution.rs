@@ -1,20 +1,25 @@
 //! Attribution of strands whose anchor is unowned, or belongs to another person than the one that
 //! the strand names: each goes to the owner of its next identifier.
 //!
-//! - Under a shared phone or card, a strand with the first name of one sharer belongs to that
-//!   sharer.
+//! - Under a shared mailbox, phone or card, a strand with the first name of one sharer belongs to
+//!   that sharer.
+//! - Evidence knows the days of each name, so the names decide for each day. A day with the names
+//!   of two people is neither's.
 //! - A strand without any owner stays with the anchor, so that no interaction is lost.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::model::{
-    AttributionRow, Class, KeyId, Placement, Rank, RowKey, RowPrefix, Rules, Scope, Sharing,
-    SortedMap, StrandId, VertexRow,
+    AttributionRow, Class, Day, Description, Evidence, KeyId, Placement, Rank, RowKey, RowPrefix,
+    Rules, Scope, Sharing, StrandId, ValueId, VertexRow,
 };
 use crate::ownership::membership::{
     attributes_per_strand, has_no_owner, member_key, member_row, scopes_by_owner,
 };
-use crate::people::traits::first_names;
+use crate::ownership::named_days::{Holders, with_exceptions};
+use crate::ownership::namesakes::{person_of, sharer_like};
+use crate::people::traits::typed;
 use crate::store::bonds::End;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
@@ -120,70 +125,266 @@ fn find_holders<E>(
     let mut by_rank: Vec<(Rank, KeyId)> =
         graph.vertices_of(first).into_iter().map(|(vertex, rank)| (rank, vertex)).collect();
     by_rank.sort();
-    let names: BTreeSet<&String> = evidence.iter().flat_map(|e| e.first_names.keys()).collect();
     let vertices = by_rank.iter().map(|(_, vertex)| *vertex).collect();
     let holders = match graph.safeguards(anchor_vertex)?.followed_by(&vertices) {
         Some(vertex) => {
-            let owners = graph.vertex(vertex)?.and_then(|row| owners(row, vertex, anchor_vertex));
-            owners.unwrap_or_else(|| SortedMap::from([(vertex, Scope::All)]))
+            let owners =
+                graph.vertex(vertex)?.and_then(|row| owners(&row.placement, vertex, anchor_vertex));
+            owners.unwrap_or_else(|| held_by(vertex))
         }
-        None => first_holders(graph, &by_rank, anchor_vertex, &names)?,
+        None => {
+            let strand = Strand { vertices: &by_rank, anchor: anchor_vertex };
+            strand.holders(graph, &evidence)?
+        }
     };
     Ok(Some(AttributionRow { anchor: first.anchor, anchor_vertex, vertices, holders }))
 }
 
-/// The holders of a strand according to the first of its vertices that has any.
-fn first_holders<E>(
-    graph: &mut Graph<'_, E>,
-    strand: &[(Rank, KeyId)],
+fn held_by(holder: KeyId) -> Holders {
+    Holders::from([(holder, Scope::All)])
+}
+
+/// The names and birth dates of each day that has any.
+fn descriptions(evidence: &[Arc<Evidence>]) -> BTreeMap<Day, Description> {
+    let mut by_day: BTreeMap<Day, Description> = BTreeMap::new();
+    for evidence in evidence {
+        for (name, days) in &evidence.first_names {
+            for day in days {
+                by_day.entry(*day).or_default().names.insert(name.clone());
+            }
+        }
+        for (date, days) in &evidence.birth_dates {
+            for day in days {
+                by_day.entry(*day).or_default().birth_dates.insert(date.clone());
+            }
+        }
+    }
+    by_day
+}
+
+/// The vertices of a strand, the strongest first.
+struct Strand<'a> {
+    vertices: &'a [(Rank, KeyId)],
     anchor: KeyId,
-    names: &BTreeSet<&String>,
-) -> Result<SortedMap<KeyId, Scope>, E> {
-    let mut contact = None;
-    for (rank, vertex) in strand {
-        if is_about_customer(graph, *vertex, strand)? {
-            contact = household_contact(graph, strand)?;
-            continue;
-        }
-        // The device is that of the person who typed.
-        if contact.is_some() && graph.rules.is_device(*rank) {
-            continue;
-        }
-        if let Some(holders) = holders_by(graph, *vertex, anchor, names)? {
-            return Ok(holders);
-        }
-    }
-    Ok(SortedMap::from([(contact.unwrap_or(anchor), Scope::All)]))
 }
 
-/// The strongest contact of a strand that several people share. A strand about one of them stays
-/// with it, since the login that served them would collect strangers.
-fn household_contact<E>(
-    graph: &mut Graph<'_, E>,
-    strand: &[(Rank, KeyId)],
-) -> Result<Option<KeyId>, E> {
-    let rules = graph.rules;
-    for (_, vertex) in strand.iter().filter(|(rank, _)| rules.is_contact(*rank)) {
-        if graph.vertex(*vertex)?.is_some_and(|row| has_no_owner(row, rules) && !row.is_blocked()) {
-            return Ok(Some(*vertex));
+impl Strand<'_> {
+    /// The holders by the names of each day.
+    fn holders<E>(
+        &self,
+        graph: &mut Graph<'_, E>,
+        evidence: &[Arc<Evidence>],
+    ) -> Result<Holders, E> {
+        let by_day = descriptions(evidence);
+        let mut by_description: BTreeMap<&Description, Holders> = BTreeMap::new();
+        for given in by_day.values() {
+            if !by_description.contains_key(given) {
+                by_description.insert(given, self.holders_of_day(graph, given)?);
+            }
+        }
+        let mut exceptions: BTreeMap<Day, &Holders> =
+            by_day.iter().map(|(day, given)| (*day, &by_description[given])).collect();
+        let has_unnamed_day = evidence.iter().any(|one| {
+            !one.describes_person() || one.days.iter().any(|day| !by_day.contains_key(day))
+        });
+        let mut all = by_description.values();
+        // The days of a public key are those of the receipt, so one name holds for all days.
+        if let Some(first) = all.next().filter(|first| all.all(|other| other == *first))
+            && !has_unnamed_day
+        {
+            return Ok(first.clone());
+        }
+        let from_mail = evidence.iter().any(|one| one.from_mail);
+        let typist = if from_mail { Description::default() } else { self.typist(graph)? };
+        let unnamed = self.first_holders(graph, &Description::default(), &typist)?;
+        let nobody = held_by(self.resting_place(graph)?);
+        for day in self.lent_days(graph)? {
+            exceptions.entry(day).or_insert(&nobody);
+        }
+        Ok(with_exceptions(&unnamed, &exceptions))
+    }
+
+    /// The days on which its login was another person's on its device. A strand with a contact says
+    /// itself whose it is.
+    fn lent_days<E>(&self, graph: &mut Graph<'_, E>) -> Result<BTreeSet<Day>, E> {
+        let has_contact = self.vertices.iter().any(|(rank, _)| graph.rules.is_contact(*rank));
+        let Some(login) = graph.vertex(self.anchor)?.filter(|_| !has_contact) else {
+            return Ok(BTreeSet::new());
+        };
+        let days = self.vertices.iter().filter_map(|(_, device)| login.lent_days.get(device));
+        Ok(days.flatten().copied().collect())
+    }
+
+    /// The vertex that keeps the messages of no known customer: the strongest that several people
+    /// use, or else the anchor.
+    fn resting_place<E>(&self, graph: &mut Graph<'_, E>) -> Result<KeyId, E> {
+        for (_, vertex) in self.vertices {
+            if graph
+                .vertex(*vertex)?
+                .is_some_and(|row| row.is_lent() || row.placement.holder(*vertex).is_none())
+            {
+                return Ok(*vertex);
+            }
+        }
+        Ok(self.anchor)
+    }
+
+    /// The holders of a day with these names. If these lead to several people, it has none.
+    fn holders_of_day<E>(
+        &self,
+        graph: &mut Graph<'_, E>,
+        given: &Description,
+    ) -> Result<Holders, E> {
+        if given.names.len() < 2 {
+            return self.first_holders(graph, given, given);
+        }
+        let mut all = Vec::new();
+        for name in &given.names {
+            let one = Description::named(name);
+            all.push(self.first_holders(graph, &one, &one)?);
+        }
+        all.dedup();
+        Ok(if let [only] = &all[..] { only.clone() } else { held_by(self.resting_place(graph)?) })
+    }
+
+    /// The names that were typed on the weakest vertex, if that is the asset of one person. They
+    /// stand in for those of a message without a name.
+    fn typist<E>(&self, graph: &mut Graph<'_, E>) -> Result<Description, E> {
+        let Some((rank, asset)) = self.vertices.last().filter(|(_, last)| *last != self.anchor)
+        else {
+            return Ok(Description::default());
+        };
+        match graph.shared_vertex(*asset)? {
+            Some(row) if graph.rules.is_device(*rank) && row.placement.holder(*asset).is_some() => {
+                typed(graph, *asset, &row)
+            }
+            _ => Ok(Description::default()),
         }
     }
-    Ok(None)
+
+    /// The holders according to the first vertex that has any. A mailbox, phone or card is compared
+    /// with the `typist`, and a device with the names that were `given` in the message itself.
+    fn first_holders<E>(
+        &self,
+        graph: &mut Graph<'_, E>,
+        given: &Description,
+        typist: &Description,
+    ) -> Result<Holders, E> {
+        let mut contact = None;
+        for (rank, vertex) in self.vertices {
+            if self.is_about_customer(graph, *vertex, given)? {
+                contact = self.household_contact(graph)?;
+                continue;
+            }
+            let is_device = graph.rules.is_device(*rank);
+            // The device is that of the person who typed.
+            if contact.is_some() && is_device {
+                continue;
+            }
+            let names = if is_device { given } else { typist };
+            if let Some(holders) = self.holders_by(graph, *vertex, names)? {
+                return Ok(holders);
+            }
+        }
+        // An anchor with an owner was passed over for its names, so it must not keep the messages.
+        let rules = graph.rules;
+        let is_owned = graph.vertex(self.anchor)?.is_some_and(|row| !has_no_owner(row, rules));
+        Ok(held_by(match contact {
+            Some(contact) => contact,
+            None if is_owned => self.resting_place(graph)?,
+            None => self.anchor,
+        }))
+    }
+
+    /// The strongest contact that several people use. A strand about one of them stays with it,
+    /// since the login that served them would collect strangers.
+    fn household_contact<E>(&self, graph: &mut Graph<'_, E>) -> Result<Option<KeyId>, E> {
+        let rules = graph.rules;
+        let is_common =
+            |row: &VertexRow| has_no_owner(row, rules) && !row.is_blocked() || row.is_lent();
+        for (_, vertex) in self.vertices.iter().filter(|(rank, _)| rules.is_contact(*rank)) {
+            if graph.vertex(*vertex)?.is_some_and(is_common) {
+                return Ok(Some(*vertex));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a login serves customers, and the strand is about one of them.
+    fn is_about_customer<E>(
+        &self,
+        graph: &mut Graph<'_, E>,
+        login: KeyId,
+        given: &Description,
+    ) -> Result<bool, E> {
+        let rules = graph.rules;
+        let Some(row) = graph.vertex(login)? else {
+            return Ok(false);
+        };
+        let is_served = |(rank, vertex): &(Rank, KeyId)| {
+            *vertex != login
+                && rules.namespace(*rank).describes
+                && serves(row, (*vertex, *rank), rules)
+        };
+        let mut values = given.names.iter().chain(&given.birth_dates);
+        let names_another = matches!(&row.class, Class::Proxy { traits, .. }
+            if values.any(|value| traits.contains(&ValueId::of(value))));
+        Ok(names_another || self.vertices.iter().any(is_served))
+    }
+
+    /// The holders according to one vertex.
+    fn holders_by<E>(
+        &self,
+        graph: &mut Graph<'_, E>,
+        vertex: KeyId,
+        given: &Description,
+    ) -> Result<Option<Holders>, E> {
+        let rules = graph.rules;
+        let Some(row) = graph.shared_vertex(vertex)? else {
+            return Ok(None);
+        };
+        let rule = rules.namespace(row.rank);
+        if rule.exclusive && !row.is_blocked() {
+            return Ok(owners(&row.placement, vertex, self.anchor));
+        }
+        if !has_no_owner(&row, rules)
+            && let Some(placement) = fitting_owners(graph, (vertex, &row), given)?
+        {
+            return Ok(owners(&placement, vertex, self.anchor));
+        }
+        if !rules.is_mailbox(row.rank) && rule.sharing != Sharing::ByName {
+            return Ok(None);
+        }
+        Ok(sharer_like(graph, &row, given)?.map(held_by))
+    }
 }
 
-/// Whether a login serves customers, and the strand is about one of them.
-fn is_about_customer<E>(
+/// The placement of a vertex without the owners whom the names contradict. `None` if none is left.
+fn fitting_owners<E>(
     graph: &mut Graph<'_, E>,
-    login: KeyId,
-    strand: &[(Rank, KeyId)],
-) -> Result<bool, E> {
+    (vertex, row): (KeyId, &VertexRow),
+    given: &Description,
+) -> Result<Option<Placement>, E> {
     let rules = graph.rules;
-    let Some(row) = graph.vertex(login)? else {
-        return Ok(false);
+    let mut fits = |owner: KeyId| -> Result<bool, E> {
+        if given.is_empty() {
+            return Ok(true);
+        }
+        let person = person_of(graph, row, owner)?;
+        let is_doubtful =
+            given.birth_dates.iter().any(|date| row.foreign.contains(&ValueId::of(date)));
+        Ok(given.contradiction(&person, rules).is_none()
+            && (!is_doubtful || person.corroborates(given, rules)))
     };
-    Ok(strand.iter().any(|(rank, vertex)| {
-        *vertex != login && rules.namespace(*rank).describes && serves(row, (*vertex, *rank), rules)
-    }))
+    let Placement::ByDay { periods, handed_on } = &row.placement else {
+        let is_left = row.placement.holder(vertex).map_or(Ok(false), fits)?;
+        return Ok(is_left.then(|| row.placement.clone()));
+    };
+    let mut kept = Vec::new();
+    for period in periods {
+        kept.extend(fits(period.owner)?.then_some(*period));
+    }
+    Ok((!kept.is_empty()).then_some(Placement::ByDay { periods: kept, handed_on: *handed_on }))
 }
 
 /// Whether a login gave a vertex for one of its customers.
@@ -195,37 +396,9 @@ pub(crate) fn serves(login: &VertexRow, (vertex, rank): End, rules: &Rules) -> b
     }
 }
 
-/// The holders of a strand according to one of its vertices.
-fn holders_by<E>(
-    graph: &mut Graph<'_, E>,
-    vertex: KeyId,
-    anchor: KeyId,
-    names: &BTreeSet<&String>,
-) -> Result<Option<SortedMap<KeyId, Scope>>, E> {
-    let Some(row) = graph.shared_vertex(vertex)? else {
-        return Ok(None);
-    };
-    if let Placement::Unowned { sharers } = &row.placement {
-        if graph.rules.namespace(row.rank).sharing != Sharing::ByName || row.is_blocked() {
-            return Ok(None);
-        }
-        return sharer_by_name(graph, sharers, names);
-    }
-    let is_login = graph.rules.namespace(row.rank).exclusive && !row.is_blocked();
-    if has_no_owner(&row, graph.rules) && !is_login {
-        return Ok(None);
-    }
-    // Somebody typed the address of another person.
-    let is_foreign = |owner: &String| graph.rules.is_another(owner, names.iter().copied());
-    if row.owner_name.as_ref().is_some_and(is_foreign) {
-        return Ok(None);
-    }
-    Ok(owners(&row, vertex, anchor))
-}
-
 /// The owners of a vertex, each with the days on which a strand with it is theirs.
-fn owners(row: &VertexRow, vertex: KeyId, anchor: KeyId) -> Option<SortedMap<KeyId, Scope>> {
-    if let Placement::ByDay { periods, .. } = &row.placement {
+fn owners(placement: &Placement, vertex: KeyId, anchor: KeyId) -> Option<Holders> {
+    if let Placement::ByDay { periods, .. } = placement {
         let mut holders = scopes_by_owner(periods);
         // The anchor keeps the days without another owner.
         let others = periods.iter().filter(|period| period.owner != anchor);
@@ -233,33 +406,5 @@ fn owners(row: &VertexRow, vertex: KeyId, anchor: KeyId) -> Option<SortedMap<Key
         holders.insert(anchor, Scope::Except(days));
         return Some(holders);
     }
-    row.placement.holder(vertex).map(|holder| SortedMap::from([(holder, Scope::All)]))
-}
-
-/// The only sharer of an asset with a first name of the strand.
-fn sharer_by_name<E>(
-    graph: &mut Graph<'_, E>,
-    sharers: &BTreeSet<KeyId>,
-    names: &BTreeSet<&String>,
-) -> Result<Option<SortedMap<KeyId, Scope>>, E> {
-    if names.is_empty() {
-        return Ok(None);
-    }
-    let mut found = Vec::new();
-    for holder in sharers {
-        let Some(row) = graph.shared_vertex(*holder)? else {
-            continue;
-        };
-        let known = first_names(graph, *holder, &row)?;
-        let rules = graph.rules;
-        let same =
-            |(name, _): &(String, u32)| names.iter().any(|given| rules.same_name(name, given));
-        if known.iter().any(same) {
-            found.push(*holder);
-        }
-    }
-    Ok(match found[..] {
-        [holder] => Some(SortedMap::from([(holder, Scope::All)])),
-        _ => None,
-    })
+    placement.holder(vertex).map(held_by)
 }

@@ -29,7 +29,7 @@ const USUAL_ROWS: usize = 4;
 /// Whether the strands stored under a vertex are attributed separately: it does not name one owner,
 /// or some strands name another person.
 pub(crate) fn attributes_per_strand(row: &VertexRow, rules: &Rules) -> bool {
-    row.owner_name.is_some() || matches!(row.class, Class::Proxy { .. }) || has_no_owner(row, rules)
+    !row.foreign.is_empty() || matches!(row.class, Class::Proxy { .. }) || has_no_owner(row, rules)
 }
 
 /// Whether a vertex does not name one owner.
@@ -44,7 +44,16 @@ pub(crate) fn has_no_owner(row: &VertexRow, rules: &Rules) -> bool {
 /// The vertices that hold a vertex, each with the interactions that belong to it.
 pub(crate) fn holders(vertex: KeyId, row: &VertexRow, rules: &Rules) -> SortedMap<KeyId, Scope> {
     if attributes_per_strand(row, rules) {
-        return SortedMap::from([(vertex, Scope::Strands)]);
+        let mut holders = SortedMap::from([(vertex, Scope::Strands)]);
+        // A lent asset stays an identifier of its owners, although they hold no whole day of it.
+        match &row.placement {
+            Placement::Owned { owner, .. } => holders.insert(*owner, Scope::Strands),
+            Placement::ByDay { periods, .. } => {
+                periods.iter().for_each(|one| holders.insert(one.owner, Scope::Days(Vec::new())));
+            }
+            Placement::Profile { .. } | Placement::Unowned { .. } => {}
+        }
+        return holders;
     }
     match &row.placement {
         Placement::Profile { .. } | Placement::Unowned { .. } => {
@@ -257,13 +266,13 @@ pub(crate) fn sync_member_rows<E>(
     Ok(())
 }
 
-/// Writes the profile of an asset that is unowned on some days or always, so that its interactions
-/// are found.
+/// Writes the profile of an asset that is lent, or unowned on some days or always, so that its
+/// interactions are found.
 fn keep_own_profile<E>(graph: &mut Graph<'_, E>, vertex: KeyId, row: &VertexRow) -> Result<(), E> {
     let alone = match row.placement {
         Placement::Profile { .. } => return Ok(()),
-        Placement::Owned { .. } => None,
-        Placement::ByDay { .. } | Placement::Unowned { .. } => Some(ProfileRow {
+        Placement::Owned { .. } if !row.is_lent() => None,
+        _ => Some(ProfileRow {
             canonical: row.canonical,
             vertices: BTreeSet::from([vertex]),
             stable: true,

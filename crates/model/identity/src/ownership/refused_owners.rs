@@ -1,4 +1,4 @@
-//! Mailboxes that an asset does not follow, although a person gave them there with a name.
+//! People whom an asset does not follow, although their mailbox, phone or card was given there.
 //!
 //! - If the asset has no other owner, a customer may have been torn apart. Each refusal is then a
 //!   candidate, like a refused link between people.
@@ -6,33 +6,51 @@
 
 use std::collections::BTreeMap;
 
-use crate::model::{KeyId, Reason, RowKey, RowPrefix, RowValue, VertexRow};
+use crate::model::{Description, KeyId, Reason, RowKey, RowPrefix, RowValue, ValueId, VertexRow};
 use crate::ownership::membership::has_no_owner;
+use crate::ownership::namesakes::{person_of, sharer_like};
 use crate::people::candidates::{count_candidate, is_refused_owner};
-use crate::people::mailbox::main_name;
-use crate::people::traits::{WeightedValue, owner_name};
 use crate::store::graph::Graph;
 
 /// The other ends of refusals, each with its reason.
 pub(crate) type Refusals = BTreeMap<KeyId, Reason>;
 
-/// The reason why an asset with these names does not follow a neighbour, if that is a mailbox.
-pub(super) fn reason<E>(
-    graph: &Graph<'_, E>,
-    names: &[WeightedValue],
-    mailbox: KeyId,
-    row: &VertexRow,
-) -> Result<Option<Reason>, E> {
+/// The person to whom a neighbour leads an asset, by the names that were typed on the asset.
+pub(super) enum Lead {
+    /// The owner of the neighbour, if it has one.
+    Owner,
+    /// The sharer of the neighbour who has these names.
+    Sharer(KeyId),
+    /// Nobody. The vertex is that of the refused owner.
+    Refused(KeyId, Reason),
+}
+
+/// The lead of a neighbour of an asset with these names.
+pub(super) fn lead<E>(
+    graph: &mut Graph<'_, E>,
+    (typed, is_device): (&Description, bool),
+    (neighbour, row): (KeyId, &VertexRow),
+) -> Result<Lead, E> {
     let rules = graph.rules;
-    if names.is_empty() || !rules.is_mailbox(row.rank) {
-        return Ok(None);
+    if typed.is_empty() || !rules.is_contact(row.rank) || row.is_blocked() {
+        return Ok(Lead::Owner);
     }
-    if has_no_owner(row, rules) {
-        return Ok((!row.is_blocked()).then_some(Reason::SharedMailbox));
-    }
-    let is_another = |owner: &String| rules.is_another(owner, names.iter().map(|(name, _)| name));
-    let owner = owner_name(graph, mailbox, row)?.filter(is_another);
-    Ok(owner.and_then(|owner| Some(Reason::FirstNames(main_name(names)?, owner))))
+    let refused = match row.placement.holder(neighbour) {
+        Some(holder) if !has_no_owner(row, rules) => {
+            let person = person_of(graph, row, holder)?;
+            // A household shares its phone or card. The owner has given it too, unless the other
+            // name came with her own address, number or card.
+            let is_foreign = |name: &String| row.foreign.contains(&ValueId::of(name));
+            let is_of_another = is_device || typed.names.iter().any(is_foreign);
+            let Some(reason) = typed.contradiction(&person, rules).filter(|_| is_of_another) else {
+                return Ok(Lead::Owner);
+            };
+            Lead::Refused(holder, reason)
+        }
+        _ if rules.is_mailbox(row.rank) => Lead::Refused(neighbour, Reason::SharedMailbox),
+        _ => Lead::Owner,
+    };
+    Ok(sharer_like(graph, row, typed)?.map_or(refused, Lead::Sharer))
 }
 
 /// Replaces the stored refusals of an asset that forms a profile.

@@ -66,7 +66,7 @@ pub(crate) fn recount<E>(
             };
             if !person.is_isolated()
                 && !rules.stops(person, row.rank, recurs)
-                && !person.is_foreign_to_staff(asset)
+                && !person.is_foreign_to_login(asset)
             {
                 debug_assert_eq!(person.rank, rank);
                 co_occurring.insert(other);

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use crate::model::{Class, KeyId, Rank, Reason, Rules, Trust};
-use crate::names::Slip;
+use crate::names::{PersonName, Slip};
 use crate::people::region::Vertex;
 use crate::people::traits::WeightedValue;
 
@@ -19,7 +19,12 @@ pub(crate) struct Component<'a> {
     ranks: Vec<u32>,
     /// The vertices of exclusive namespaces, of which a person has one.
     exclusive: BTreeSet<KeyId>,
+    /// Its mailboxes, and those that its logins have replaced.
+    mailboxes: Vec<KeyId>,
+    replaced: Vec<KeyId>,
+    /// The names with a first name, and those with a last name.
     first_names: Vec<Weighted<'a>>,
+    last_names: Vec<Weighted<'a>>,
     birth_dates: Vec<Weighted<'a>>,
     /// The names and dates of vertices that name people. Those of shared assets are not evidence
     /// here.
@@ -43,15 +48,24 @@ impl<'a> Component<'a> {
         let all = |values: &'a [WeightedValue]| -> Vec<Weighted<'a>> {
             values.iter().map(|(value, days)| (value.as_str(), *days)).collect()
         };
-        let own = |values: &'a [WeightedValue]| if is_customer { all(values) } else { Vec::new() };
+        let with = |has_part: fn(&str) -> bool| {
+            let mut names = all(&vertex.first_names);
+            names.retain(|(name, _)| has_part(name));
+            names
+        };
+        let (first_names, birth_dates) = (with(PersonName::has_first), all(&vertex.birth_dates));
+        let own = |values: &[Weighted<'a>]| if is_customer { values.to_vec() } else { Vec::new() };
         Self {
             members: vec![index],
             ranks,
             exclusive: is_exclusive.then_some(vertex.id).into_iter().collect(),
-            own_first_names: own(&vertex.first_names),
-            own_birth_dates: own(&vertex.birth_dates),
-            first_names: all(&vertex.first_names),
-            birth_dates: all(&vertex.birth_dates),
+            mailboxes: rules.is_mailbox(vertex.row.rank).then_some(vertex.id).into_iter().collect(),
+            replaced: vertex.row.replaced.iter().copied().collect(),
+            own_first_names: own(&first_names),
+            own_birth_dates: own(&birth_dates),
+            first_names,
+            last_names: with(PersonName::has_last),
+            birth_dates,
             is_customer,
             is_stated: vertex.row.trust() == Trust::Server,
             addresses: vertex
@@ -70,7 +84,10 @@ impl<'a> Component<'a> {
             *count += more;
         }
         self.exclusive.extend(other.exclusive);
+        self.mailboxes.extend(other.mailboxes);
+        self.replaced.extend(other.replaced);
         add(&mut self.first_names, other.first_names);
+        add(&mut self.last_names, other.last_names);
         add(&mut self.birth_dates, other.birth_dates);
         add(&mut self.own_first_names, other.own_first_names);
         add(&mut self.own_birth_dates, other.own_birth_dates);
@@ -95,16 +112,11 @@ impl<'a> Component<'a> {
         {
             return Some(Reason::Exclusive(rank));
         }
-        // Twins share a phone and a birth date, so over an asset only a clear typing error is one.
-        let same_name = |a: &str, b: &str| match link.is_shared {
-            true => rules.same_name(a, b) || rules.slip(a, b) == Some(Slip::Clear),
-            false => rules.near_name(a, b),
-        };
-        if let Some((a, b)) = disagree(&self.first_names, &other.first_names, same_name) {
-            return Some(Reason::FirstNames(a, b));
+        if let Some(reason) = self.contradiction(other, link, rules) {
+            return Some(reason);
         }
-        if let Some((a, b)) = disagree(&self.birth_dates, &other.birth_dates, |a, b| a == b) {
-            return Some(Reason::BirthDates(a, b));
+        if !link.is_alias && (self.has_replaced(other) || other.has_replaced(self)) {
+            return Some(Reason::Replaced);
         }
         if link.is_shared
             && self.is_customer
@@ -126,6 +138,43 @@ impl<'a> Component<'a> {
         (vertices > rules.profile_vertices_max).then_some(Reason::Size(rules.profile_vertices_max))
     }
 
+    /// The names or birth dates that make two people of the components.
+    fn contradiction(
+        &self,
+        other: &Self,
+        link: &MergeAttempt<'_>,
+        rules: &Rules,
+    ) -> Option<Reason> {
+        // Twins share a phone and a birth date, so over an asset only a clear typing error is one.
+        let same_name = |a: &str, b: &str| match link.is_shared {
+            true => rules.same_name(a, b) || rules.slip(a, b) == Some(Slip::Clear),
+            false => rules.near_name(a, b),
+        };
+        if let Some((a, b)) = disagree(&self.first_names, &other.first_names, same_name) {
+            return Some(Reason::FirstNames(a, b));
+        }
+        if let Some((a, b)) = disagree(&self.birth_dates, &other.birth_dates, |a, b| a == b) {
+            return Some(Reason::BirthDates(a, b));
+        }
+        // A marriage needs a proof: an alias, a birth date, or a first name and a link that does
+        // not run over an asset. A former name counts, however seldom it was given.
+        let both = |has: fn(&Self) -> bool| has(self) && has(other);
+        let may_have_married = link.is_alias
+            || both(|one| !one.birth_dates.is_empty())
+            || !link.is_shared && both(|one| !one.first_names.is_empty());
+        let differs = |(a, _): &Weighted<'_>| {
+            other.last_names.iter().all(|(b, _)| rules.names.have_two_last_names(a, b))
+        };
+        if may_have_married || !self.last_names.iter().all(differs) {
+            return None;
+        }
+        Some(Reason::LastNames(best(&self.last_names)?, best(&other.last_names)?))
+    }
+
+    fn has_replaced(&self, other: &Self) -> bool {
+        self.replaced.iter().any(|mailbox| other.mailboxes.contains(mailbox))
+    }
+
     /// An exclusive namespace in which both components have a value.
     fn exclusive_with(&self, other: &Self, rules: &Rules) -> Option<Rank> {
         let mut ranks = rules.namespaces.iter().zip(self.ranks.iter().zip(&other.ranks));
@@ -143,6 +192,8 @@ impl<'a> Component<'a> {
         is_one(&self.own_first_names)
             && is_one(&other.own_first_names)
             && agree(&self.own_first_names, &other.own_first_names, same)
+            && !self.is_addressed_unlike(other, rules)
+            && !other.is_addressed_unlike(self, rules)
             || agree(&self.own_birth_dates, &other.own_birth_dates, |a, b| a == b)
             || self.is_named_by(other, rules)
             || other.is_named_by(self, rules)
@@ -157,9 +208,21 @@ impl<'a> Component<'a> {
         self.own_first_names.is_empty() && self.addresses.iter().any(is_named)
     }
 
+    /// Whether it has only addresses with another first name than that of the other
+    /// component. A daughter orders under the name of her mother, and gives her own address.
+    fn is_addressed_unlike(&self, other: &Self, rules: &Rules) -> bool {
+        let is_other = |address: &&str| {
+            let mut names = supported(&other.own_first_names);
+            names.all(|(name, _)| rules.names.is_mailbox_of_another(name, address))
+        };
+        !self.addresses.is_empty() && self.addresses.iter().all(is_other)
+    }
+
     /// Whether its traits cannot separate any two parts of it.
     pub(crate) fn is_consistent(&self) -> bool {
-        self.first_names.len() <= 1 && self.birth_dates.len() <= 1
+        [&self.first_names, &self.last_names, &self.birth_dates]
+            .iter()
+            .all(|values| values.len() <= 1)
     }
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod candidates;
 pub(crate) mod co_occurrence;
 mod component;
+mod lent_days;
 pub(crate) mod mailbox;
 mod parties;
 pub(crate) mod partition;
@@ -11,6 +12,9 @@ pub(crate) mod refusal;
 pub(crate) mod region;
 pub(crate) mod region_reader;
 pub(crate) mod repair;
+mod replaced;
 pub(crate) mod sighting;
 pub(crate) mod staff;
+mod succession;
 pub(crate) mod traits;
+pub(crate) mod users;

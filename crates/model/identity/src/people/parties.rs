@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::{Day, IdentifierId, KeyId, Rules};
+use crate::model::{Day, IdentifierId, KeyId, Moment, Rules};
 use crate::store::bonds::End;
 
 /// A person as the messages of one login describe them.
@@ -23,6 +23,8 @@ pub(super) struct Party<'a> {
     pub(super) unnamed_days: BTreeSet<Day>,
     /// The devices and browsers on which a mailbox was given.
     pub(super) devices: BTreeSet<IdentifierId>,
+    /// The latest message that gave the login one of its mailboxes.
+    pub(super) identified_at: Option<Moment>,
 }
 
 impl Party<'_> {
@@ -60,12 +62,8 @@ impl Party<'_> {
         self.days.extend(other.days);
         self.unnamed_days.extend(other.unnamed_days);
         self.devices.extend(other.devices);
+        self.identified_at = self.identified_at.max(other.identified_at);
     }
-}
-
-/// Whether two names at one login are those of one person. In doubt they are.
-pub(super) fn is_one_person(a: &str, b: &str, rules: &Rules) -> bool {
-    rules.near_name(a, b) || rules.names.is_misspelled(a, b, rules.typo_edits_max)
 }
 
 /// Joins the parties of single messages, which must be in a canonical order.
@@ -77,7 +75,7 @@ pub(super) fn joined<'a>(parties: Vec<Party<'a>>, rules: &Rules) -> Vec<Party<'a
             || a.mailboxes.keys().any(|mailbox| b.mailboxes.contains_key(mailbox))
     });
     let parties = join(parties, |a, b| {
-        a.names.iter().any(|a| b.names.iter().any(|b| is_one_person(a, b, rules)))
+        a.names.iter().any(|a| b.names.iter().any(|b| rules.is_like(a, b)))
             || a.is_addressed_like(b, rules)
             || b.is_addressed_like(a, rules)
     });

@@ -352,7 +352,7 @@ fn days(edge: &Edge) -> Reverse<usize> {
 
 /// The reason for which the class of one vertex refuses a link to the other.
 fn class_refusal(vertex: &Vertex, other: &Vertex, rules: &Rules) -> Option<Reason> {
-    match &vertex.row.class {
+    let reason = match &vertex.row.class {
         Class::Plain | Class::Excluding => None,
         Class::Proxy { foreign, .. } => foreign.contains(&other.id).then_some(Reason::ForAnother),
         Class::Succession { logins } => {
@@ -366,5 +366,6 @@ fn class_refusal(vertex: &Vertex, other: &Vertex, rules: &Rules) -> Option<Reaso
             let is_other_login = *by != other.id && rules.namespace(other.row.rank).exclusive;
             is_other_login.then_some(Reason::Dominated(*by))
         }
-    }
+    };
+    reason.or_else(|| vertex.row.replaced.contains(&other.id).then_some(Reason::Replaced))
 }

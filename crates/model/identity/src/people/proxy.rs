@@ -13,11 +13,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::model::{
-    Class, Day, Evidence, IdentifierId, KeyId, RowKey, RowPrefix, Rules, Stage, ValueId, VertexRow,
-};
-use crate::people::parties::{Party, is_one_person, joined};
-use crate::people::staff::EVIDENCE_READ_MAX;
+use crate::model::{Class, Day, Evidence, IdentifierId, KeyId, Rules, Stage, ValueId, VertexRow};
+use crate::names::PersonName;
+use crate::people::parties::{Party, joined};
+use crate::people::replaced;
+use crate::people::staff::{EVIDENCE_READ_MAX, evidence_of};
 use crate::people::traits::{has_too_many, names_and_dates};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
@@ -34,9 +34,18 @@ const ADDRESSES_READ_MAX: u32 = 8;
 /// clerk's evidence is not read again for each customer.
 const CONTACTS_MAX: u32 = 32;
 
-/// Whether a login has a name or birth date, and several contacts in one namespace.
+/// Whether a login has a name or birth date, and several contacts in one namespace. With several
+/// names or dates, any two contacts are enough.
 fn may_act_for_others(row: &VertexRow, rules: &Rules) -> bool {
-    row.traits > 0 && !has_too_many(row) && (2..=CONTACTS_MAX).contains(&contacts(row, rules))
+    let kinds = row.neighbours.keys().filter(|rank| rules.is_contact(**rank)).count();
+    let most = contacts(row, rules);
+    let has_two = most > 1 || kinds > 1 && row.traits > 1;
+    row.traits > 0 && !has_too_many(row) && has_two && most <= CONTACTS_MAX
+}
+
+/// Whether a login may have replaced an address, now or before.
+fn may_replace(row: &VertexRow, rules: &Rules) -> bool {
+    !row.replaced.is_empty() || replaced::is_possible(row, rules)
 }
 
 /// The highest number of contacts in one namespace.
@@ -69,9 +78,10 @@ pub(crate) fn evidence_changed<E>(
         let changes_parties =
             !has_same_traits && (has_contact || row.references > EVIDENCE_READ_MAX.into());
         let has_class = row.class != Class::Plain;
-        let lost_all_traits = row.traits == 0 && old.is_some() && !has_same_traits;
+        let lost_traits = old.is_some() && !has_same_traits;
         if may_act_for_others(row, rules) && (changes_parties || has_class)
-            || has_class && lost_all_traits
+            || has_class && lost_traits
+            || may_replace(row, rules) && (has_contact || row.references > EVIDENCE_READ_MAX.into())
         {
             work.add(Stage::STAFF, *login);
         }
@@ -88,6 +98,7 @@ pub(crate) fn contacts_changed<E>(
     let rules = graph.rules;
     let may_change = |row: &VertexRow| {
         may_act_for_others(row, rules)
+            || may_replace(row, rules)
             || row.class != Class::Plain
                 && row.traits > 0
                 && contacts(row, rules) <= CONTACTS_MAX + 1
@@ -120,11 +131,14 @@ pub(super) fn class<E>(
     let holder = match majority(&visited) {
         _ if parties.iter().filter(|party| !party.names.is_empty()).count() > HOUSEHOLD_MAX => None,
         Some(at) if !is_unnamed || visited[at] > 1 => Some(at),
-        _ if is_unnamed => None,
-        _ => holder_by_days(graph, (login, row.rank), &parties)?,
+        _ => {
+            let has_account = have_accounts(graph, (login, row.rank), &parties)?;
+            let by_days = holder_by_days(&parties).filter(|at| !is_unnamed && !has_account[*at]);
+            by_days.or_else(|| holder_of_two(&parties, &has_account, is_used_alone))
+        }
     };
     Ok(Some(match holder {
-        Some(holder) => held_by(holder, parties, is_used_alone, rules),
+        Some(holder) => held_by(holder, parties, rules),
         None => Class::Staff { own: BTreeSet::new() },
     }))
 }
@@ -137,7 +151,7 @@ fn suggests_two_people<E>(
 ) -> Result<bool, E> {
     let rules = graph.rules;
     let (names, dates) = names_and_dates(graph, login, row)?;
-    let has_rival = |a: &str| names.iter().any(|(b, _)| !is_one_person(a, b, rules));
+    let has_rival = |a: &str| names.iter().any(|(b, _)| !rules.is_like(a, b));
     if dates.len() > 1 || names.iter().any(|(name, _)| has_rival(name)) {
         return Ok(true);
     }
@@ -155,22 +169,6 @@ fn suggests_two_people<E>(
         }
     }
     Ok(false)
-}
-
-/// The most trusted evidence of a login, the first in order of key.
-fn evidence_of<E>(
-    graph: &Graph<'_, E>,
-    login: KeyId,
-    row: &VertexRow,
-) -> Result<Vec<Arc<Evidence>>, E> {
-    let prefix = RowPrefix::VertexEvidenceOf(login, row.trust());
-    let mut found = Vec::new();
-    for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
-        if let RowKey::VertexEvidence { strand, source, .. } = key {
-            found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
-        }
-    }
-    Ok(found)
 }
 
 /// The days on which a login was used without any contact, by device or browser.
@@ -202,7 +200,10 @@ impl<'a> Usage<'a> {
                 }
             }
             let devices = evidence.identifiers.iter().filter(|one| rules.is_device(one.rank));
+            // A last name alone is that of the whole family.
+            let names = evidence.first_names.iter().filter(|(name, _)| PersonName::has_first(name));
             if !party.mailboxes.is_empty() {
+                party.identified_at = evidence.identified_at;
                 party.devices.extend(devices.clone().map(|device| device.id));
                 let is_unnamed =
                     |day: &&Day| !evidence.first_names.values().any(|days| days.contains(day));
@@ -213,14 +214,14 @@ impl<'a> Usage<'a> {
                 for device in devices {
                     usage.visits.entry(device.id).or_default().extend(&evidence.days);
                 }
-            } else if evidence.first_names.len() > 1 {
-                usage.parties.extend(evidence.first_names.iter().map(|(name, days)| Party {
+            } else if names.clone().count() > 1 {
+                usage.parties.extend(names.map(|(name, days)| Party {
                     names: [name.as_str()].into(),
                     days: days.clone(),
                     ..party.clone()
                 }));
             } else {
-                party.names.extend(evidence.first_names.keys().map(String::as_str));
+                party.names.extend(names.map(|(name, _)| name.as_str()));
                 party.birth_dates.extend(evidence.birth_dates.keys().map(String::as_str));
                 party.days.clone_from(&evidence.days);
                 usage.parties.push(party);
@@ -252,16 +253,13 @@ fn signs_of_holder(parties: &[Party<'_>], visits: &Visits) -> Vec<usize> {
     parties.iter().map(|party| party.days.intersection(&visited).count()).collect()
 }
 
-/// The party with most days among those who can have opened the account: they have a mailbox, if
-/// any party has, and no other login uses all of their mailboxes. Or else the only one with a name.
-fn holder_by_days<E>(
+/// For each party, whether other logins use all of its mailboxes.
+fn have_accounts<E>(
     graph: &mut Graph<'_, E>,
     login: End,
     parties: &[Party<'_>],
-) -> Result<Option<usize>, E> {
+) -> Result<Vec<bool>, E> {
     let rules = graph.rules;
-    let needs_mailbox = parties.iter().any(|party| !party.mailboxes.is_empty());
-    let mut days = Vec::new();
     let mut has_account = Vec::new();
     for party in parties {
         let mut is_elsewhere = !party.mailboxes.is_empty();
@@ -270,10 +268,35 @@ fn holder_by_days<E>(
                 && graph.link(login, *mailbox)?.is_some();
         }
         has_account.push(is_elsewhere);
-        days.push(if needs_mailbox && party.mailboxes.is_empty() { 0 } else { party.days.len() });
     }
+    Ok(has_account)
+}
+
+/// The party with most days among those who can have opened the account: they have a mailbox, if
+/// any party has. Or else the only one with a name.
+fn holder_by_days(parties: &[Party<'_>]) -> Option<usize> {
+    let needs_mailbox = parties.iter().any(|party| !party.mailboxes.is_empty());
+    let days = |party: &Party<'_>| match needs_mailbox && party.mailboxes.is_empty() {
+        true => 0,
+        false => party.days.len(),
+    };
     let named: Vec<usize> = parties.iter().map(|party| party.names.len().min(1)).collect();
-    Ok(majority(&days).or_else(|| majority(&named)).filter(|at| !has_account[*at]))
+    majority(&parties.iter().map(days).collect::<Vec<_>>()).or_else(|| majority(&named))
+}
+
+/// The holder of a login that was identified as two people: the later one, as in its traits, unless
+/// that one has an account elsewhere. An agent with two callers has them on different days, and no
+/// messages of their own.
+fn holder_of_two(
+    parties: &[Party<'_>],
+    has_account: &[bool],
+    is_used_alone: bool,
+) -> Option<usize> {
+    let [a, b] = parties else { return None };
+    let is_customer = is_used_alone || !a.days.is_disjoint(&b.days);
+    let are_identified = a.identified_at.is_some() && b.identified_at.is_some();
+    let free = (0..parties.len()).filter(|at| is_customer && are_identified && !has_account[*at]);
+    free.max_by_key(|at| parties[*at].identified_at)
 }
 
 /// The index of the number that exceeds all others together.
@@ -283,20 +306,15 @@ fn majority(days: &[usize]) -> Option<usize> {
 }
 
 /// The class of a login with this holder. Contacts of an unknown person are those of the holder,
-/// unless they rival the holder's at a login that does nothing but give contacts.
-fn held_by(
-    holder: usize,
-    mut parties: Vec<Party<'_>>,
-    is_used_alone: bool,
-    rules: &Rules,
-) -> Class {
+/// unless the holder has one of the same namespace.
+fn held_by(holder: usize, mut parties: Vec<Party<'_>>, rules: &Rules) -> Class {
     let holder = parties.remove(holder);
     let is_rival = |(_, rank): &End| holder.contacts.iter().any(|(_, own)| own == rank);
     let (mut foreign, mut traits) = (BTreeSet::new(), BTreeSet::new());
     for party in parties {
         if !party.names.is_empty()
             || party.contradicts(&holder, rules)
-            || !is_used_alone && party.contacts.iter().any(is_rival)
+            || party.contacts.iter().any(is_rival)
         {
             foreign.extend(party.contacts.difference(&holder.contacts).map(|(vertex, _)| *vertex));
             traits.extend(party.names.union(&party.birth_dates).map(|value| ValueId::of(value)));

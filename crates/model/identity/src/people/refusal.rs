@@ -51,7 +51,7 @@ fn contradiction<E>(
         }
         // The components were smaller when the edge was refused, and may have been in the other
         // order.
-        Reason::FirstNames(a, b) | Reason::BirthDates(a, b) => {
+        Reason::FirstNames(a, b) | Reason::LastNames(a, b) | Reason::BirthDates(a, b) => {
             let known = |index: usize| {
                 let members = partition.groups[partition.group_of[index]].iter();
                 members

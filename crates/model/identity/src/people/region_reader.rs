@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::model::{
     CoOccurrenceRow, FactId, FactRow, KeyId, LinkRow, Placement, Rank, RowKey, RowPrefix, RowValue,
-    Safeguard, Statement, VertexRow,
+    Safeguard, Statement, ValueId, VertexRow,
 };
 use crate::ownership::kept_browsers::is_left_out;
 use crate::people::region::{Bond, Edge, Region, Universe, Vertex};
@@ -171,7 +171,7 @@ impl RegionReader {
                     continue;
                 };
                 // Staff do not own what they typed for customers.
-                let is_foreign = is_asset && other.is_foreign_to_staff(vertex);
+                let is_foreign = is_asset && other.is_foreign_to_login(vertex);
                 let recurs = value.recurs();
                 if other.is_isolated()
                     || is_foreign
@@ -280,7 +280,12 @@ impl RegionReader {
                 Some(row) => row.key.as_ref().unwrap_or(&row.canonical).clone(),
                 None => String::new(),
             };
-            let (first_names, birth_dates) = names_and_dates(graph, *vertex, &read.row)?;
+            let (mut first_names, mut birth_dates) = names_and_dates(graph, *vertex, &read.row)?;
+            if graph.rules.is_mailbox(read.row.rank) {
+                for values in [&mut first_names, &mut birth_dates] {
+                    values.retain(|(value, _)| !read.row.foreign.contains(&ValueId::of(value)));
+                }
+            }
             region.vertices.push(Vertex {
                 id: *vertex,
                 row: read.row.clone(),

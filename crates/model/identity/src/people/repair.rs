@@ -5,15 +5,17 @@
 //!                                        └► else: write the core and its candidates
 //! ```
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::{KeyId, Placement, RowKey, Stage};
-use crate::ownership::exclusion;
+use crate::model::{Class, Description, KeyId, Placement, RowKey, Rules, Stage};
 use crate::ownership::membership::{sync_member_rows, write_profile};
+use crate::ownership::{exclusion, namesakes};
 use crate::people::candidates::write_candidates;
 use crate::people::partition::{Partition, partition};
-use crate::people::region::{Region, Universe};
+use crate::people::region::{Region, Universe, Vertex};
 use crate::people::region_reader::RegionReader;
+use crate::people::traits::{TRAITS_READ_MAX, WeightedValue};
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -94,7 +96,11 @@ fn commit<E>(
         // Only profiles of people skip the repair after a further day.
         let stable = universe != Universe::People || partition.stable[number];
         roots.extend(write_profile(graph, &vertices.clone().collect(), stable, work)?);
+        let person = description(members.iter().map(|index| &region.vertices[*index]), graph.rules);
         for vertex in vertices {
+            if universe == Universe::People {
+                namesakes::describe(graph, vertex, &person, work)?;
+            }
             sync_member_rows(graph, vertex, work)?;
             let stage = match universe {
                 Universe::People => Stage::PEOPLE,
@@ -107,6 +113,35 @@ fn commit<E>(
         graph.delete(RowKey::Profile { root: *root });
     }
     Ok(())
+}
+
+/// The person of a profile. Less trusted vertices have no say, or a page could move the messages of
+/// a server. Neither has a vertex with the names of many people.
+fn description<'a>(
+    members: impl Iterator<Item = &'a Vertex> + Clone,
+    rules: &Rules,
+) -> Description {
+    let trust = members.clone().map(|vertex| vertex.row.trust()).max();
+    let speakers = members.filter(|vertex| {
+        Some(vertex.row.trust()) == trust
+            && rules.names_people(vertex.row.rank)
+            && !matches!(vertex.row.class, Class::Shared | Class::Staff { .. })
+    });
+    let most_frequent = |values: fn(&Vertex) -> &[WeightedValue]| {
+        let mut all: Vec<&WeightedValue> = speakers.clone().flat_map(values).collect();
+        all.sort_by_key(|(value, days)| (Reverse(*days), value));
+        let mut kept = BTreeSet::new();
+        for (value, _) in all {
+            if u32::try_from(kept.len()).is_ok_and(|count| count < TRAITS_READ_MAX) {
+                kept.insert(value.clone());
+            }
+        }
+        kept
+    };
+    Description {
+        names: most_frequent(|vertex| &vertex.first_names),
+        birth_dates: most_frequent(|vertex| &vertex.birth_dates),
+    }
 }
 
 /// Enqueues the assets whose owners may have become one person, or several.

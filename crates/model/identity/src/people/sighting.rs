@@ -4,8 +4,10 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::model::{Evidence, KeyId, LinkRow, Rank, RowKey, RowPrefix, Sighting, VertexRow};
+use crate::model::{Evidence, KeyId, LinkRow, Rank, RowKey, RowPrefix, Rules, Sighting, VertexRow};
+use crate::ownership::namesakes::sharers;
 use crate::store::graph::Graph;
+use crate::worklist::neighbours::neighbours;
 
 /// The limit of evidence entries that are searched for those of a link.
 const EVIDENCE_SEARCHED_MAX: usize = 512;
@@ -21,10 +23,36 @@ pub(crate) fn sighting<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Resul
         add_sources(graph, a, b, &mut seen)?;
         return Ok(seen);
     }
-    match common_asset(graph, a, b)? {
-        Some(asset) => through(graph, a, asset, b),
-        None => Ok(Sighting::default()),
+    if let Some(asset) = common_asset(graph, a, b)? {
+        return through(graph, a, asset, b);
     }
+    for (asset, person) in [(a, b), (b, a)] {
+        if let Some(contact) = contact_of(graph, asset, person)? {
+            return through(graph, a, contact, b);
+        }
+    }
+    Ok(Sighting::default())
+}
+
+/// A mailbox, phone or card that was given on an asset, and that a person owns or shares.
+fn contact_of<E>(
+    graph: &mut Graph<'_, E>,
+    asset: KeyId,
+    person: KeyId,
+) -> Result<Option<KeyId>, E> {
+    let rules = graph.rules;
+    if graph.vertex(asset)?.is_none_or(|row| rules.names_people(row.rank)) {
+        return Ok(None);
+    }
+    for (contact, _) in neighbours(graph, asset, Rules::is_contact)? {
+        let is_theirs = |row: &VertexRow| {
+            row.placement.holder(contact) == Some(person) || sharers(row).contains(&person)
+        };
+        if graph.vertex(contact)?.is_some_and(is_theirs) {
+            return Ok(Some(contact));
+        }
+    }
+    Ok(None)
 }
 
 /// The evidence of two vertices with a third one.

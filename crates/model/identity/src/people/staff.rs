@@ -5,10 +5,13 @@
 //! - The class is a function of the login's most trusted evidence and of the set of kiosks.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use crate::model::{Class, Evidence, KeyId, RowKey, RowPrefix, Stage, Trust, VertexRow};
-use crate::people::proxy;
-use crate::people::traits::{first_names, has_too_many, is_none_dominant, people_despite_slips};
+use crate::model::{Class, Evidence, KeyId, RowKey, RowPrefix, Stage, VertexRow};
+use crate::people::traits::{
+    has_too_many, is_none_dominant, names_and_dates, people, people_by_first_name,
+};
+use crate::people::{lent_days, proxy, replaced};
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
@@ -70,16 +73,18 @@ pub(crate) fn classify<E>(
     } else if row.kiosks == 0 {
         Class::Plain
     } else {
-        class(graph, login, row.trust())?
+        class(graph, login, &row)?
     };
     if class == Class::Plain || row.kiosks == 0 {
         class = proxy::class(graph, login, plain, is_unnamed)?.unwrap_or(class);
     }
     let class = with_foreign(class, graph.safeguards(login)?.foreign());
-    if row.class != class {
+    let replaced = replaced::of(graph, (login, &row), &class)?;
+    let lent_days = lent_days::of(graph, (login, &row), &class)?;
+    if row.class != class || row.replaced != replaced || row.lent_days != lent_days {
         let has_other_names = is_proxy(&row.class) || is_proxy(&class);
         if let Some(row) = graph.vertex_mut(login)? {
-            row.class = class;
+            (row.class, row.replaced, row.lent_days) = (class, replaced, lent_days);
         }
         work.add(Stage::STRANDS, login);
         invalidate::eligibility_changed(graph, login, work)?;
@@ -101,7 +106,8 @@ fn with_foreign(class: Class, contacts: BTreeSet<KeyId>) -> Class {
 }
 
 /// Whether a login goes by the names of several people, as if it typed them for others. Two names
-/// are enough with several addresses. With one address they are a correction.
+/// are enough with several addresses. With one address they are a correction. Last names count only
+/// with as many addresses, because a customer can marry.
 fn goes_by_several_names<E>(
     graph: &Graph<'_, E>,
     login: KeyId,
@@ -112,26 +118,40 @@ fn goes_by_several_names<E>(
         .neighbours
         .iter()
         .filter(|(rank, _)| rules.names_people(**rank) && !rules.namespace(**rank).exclusive);
-    let has_several = mailboxes.map(|(_, count)| *count).sum::<u32>() > 1;
-    let min = if has_several { 2 } else { rules.staff_foreign_min };
-    let min = usize::try_from(min).unwrap_or(usize::MAX);
-    if usize::try_from(row.traits).is_ok_and(|traits| traits < min) {
+    let mailboxes: u32 = mailboxes.map(|(_, count)| *count).sum();
+    let min = if mailboxes > 1 { 2 } else { rules.staff_foreign_min };
+    if row.traits < min {
         return Ok(false);
     }
-    let people = people_despite_slips(&first_names(graph, login, row)?, rules);
-    Ok(has_too_many(row) || people.len() >= min && is_none_dominant(&people))
+    let are_many = |people: Vec<u32>, min: u32| {
+        u32::try_from(people.len()).is_ok_and(|count| count >= min) && is_none_dominant(&people)
+    };
+    let (names, _) = names_and_dates(graph, login, row)?;
+    Ok(has_too_many(row)
+        || are_many(people_by_first_name(&names, rules), min)
+        || mailboxes >= rules.staff_foreign_min
+            && are_many(people(&names, rules), rules.staff_foreign_min))
 }
 
-fn class<E>(graph: &mut Graph<'_, E>, login: KeyId, trust: Trust) -> Result<Class, E> {
-    let (mut own, mut typed) = (BTreeSet::new(), BTreeSet::new());
-    let prefix = RowPrefix::VertexEvidenceOf(login, trust);
+/// The most trusted evidence of a login, the first in order of key.
+pub(super) fn evidence_of<E>(
+    graph: &Graph<'_, E>,
+    login: KeyId,
+    row: &VertexRow,
+) -> Result<Vec<Arc<Evidence>>, E> {
+    let prefix = RowPrefix::VertexEvidenceOf(login, row.trust());
+    let mut found = Vec::new();
     for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
-        let RowKey::VertexEvidence { strand, source, .. } = key else {
-            continue;
-        };
-        let Some(evidence) = graph.evidence(&RowKey::Evidence { strand, source })? else {
-            continue;
-        };
+        if let RowKey::VertexEvidence { strand, source, .. } = key {
+            found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
+        }
+    }
+    Ok(found)
+}
+
+fn class<E>(graph: &mut Graph<'_, E>, login: KeyId, row: &VertexRow) -> Result<Class, E> {
+    let (mut own, mut typed) = (BTreeSet::new(), BTreeSet::new());
+    for evidence in evidence_of(graph, login, row)? {
         let (on_kiosk, customers) = customers(graph, login, &evidence)?;
         if on_kiosk {
             typed.extend(customers);

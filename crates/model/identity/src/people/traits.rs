@@ -1,11 +1,14 @@
-//! First names and birth dates of a vertex, weighted by days.
+//! Names and birth dates of a vertex, weighted by days, and the people whom they describe.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::model::{
-    Class, KeyId, RowKey, RowPrefix, RowValue, Rules, TraitKind, TraitRow, VertexRow,
+    Class, Day, Description, KeyId, RowKey, RowPrefix, RowValue, Rules, TraitKind, TraitRow,
+    ValueId, VertexRow,
 };
+use crate::names::PersonName;
 use crate::store::graph::Graph;
 
 /// A value with its number of distinct days.
@@ -13,67 +16,118 @@ pub(crate) type WeightedValue = (String, u32);
 
 /// The limit of names and birth dates that are read of a vertex. A vertex with more describes many
 /// people, and belongs to none of them.
-const TRAITS_READ_MAX: u32 = 16;
+pub(crate) const TRAITS_READ_MAX: u32 = 16;
+
+/// A name or birth date with the days on which it was given.
+#[derive(Clone)]
+pub(crate) struct Given {
+    pub(crate) value: String,
+    pub(crate) days: BTreeSet<Day>,
+}
+
+impl Given {
+    pub(crate) fn weighted(&self) -> WeightedValue {
+        (self.value.clone(), u32::try_from(self.days.len()).unwrap_or(u32::MAX))
+    }
+}
+
+/// The differences between two first names of one person.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tolerance {
+    /// Spellings and short forms.
+    Forms,
+    /// Typing errors, too.
+    Slips,
+}
 
 /// Whether a vertex has more names than are read. They are those of many people.
 pub(crate) fn has_too_many(row: &VertexRow) -> bool {
     row.traits > TRAITS_READ_MAX
 }
 
-/// The days of each person that the names describe, the most frequent first. Spellings and short
-/// forms count as the most frequent form of the name.
+/// The days of each person that the names describe, the most frequent first.
 pub(crate) fn people(names: &[WeightedValue], rules: &Rules) -> Vec<u32> {
-    let mut in_order: Vec<&WeightedValue> = names.iter().collect();
-    in_order.sort_by_key(|(name, days)| (Reverse(*days), name.clone()));
-    let people = by_person(&in_order, |(name, days)| (name, *days), |a, b| rules.same_name(a, b));
-    let mut days: Vec<u32> = people.into_iter().map(|(_, days)| days).collect();
+    days_of(by_person(names, Tolerance::Slips, rules), names)
+}
+
+/// The same by first names alone.
+pub(crate) fn people_by_first_name(names: &[WeightedValue], rules: &Rules) -> Vec<u32> {
+    days_of(by_first_name(names, Tolerance::Slips, rules), names)
+}
+
+fn days_of(people: Vec<Vec<usize>>, names: &[WeightedValue]) -> Vec<u32> {
+    let days = |forms: Vec<usize>| forms.into_iter().map(|at| names[at].1).sum();
+    let mut days: Vec<u32> = people.into_iter().map(days).collect();
     days.sort_unstable_by_key(|days| Reverse(*days));
     days
 }
 
-/// The same, with typing errors as the name that they stand for. Two errors of one name can be far
-/// from each other, so a chain of errors is one person.
-pub(crate) fn people_despite_slips<'a>(names: &'a [WeightedValue], rules: &Rules) -> Vec<u32> {
-    let mut rest: Vec<&WeightedValue> = names.iter().collect();
-    rest.sort_by_key(|(name, days)| (*days, Reverse(name)));
-    let mut people = Vec::new();
-    while let Some(main) = rest.pop() {
-        let add_slips = |forms: &mut Vec<&'a WeightedValue>, rest: &mut Vec<&'a WeightedValue>| {
-            while let Some(at) = rest.iter().position(|(name, _)| {
-                forms.iter().any(|(form, _)| rules.slip(form, name).is_some())
-            }) {
-                forms.push(rest.remove(at));
-            }
+/// The indexes of the names of each person. A name that lacks a part is that of the most frequent
+/// person whom it fits.
+pub(crate) fn by_person(
+    names: &[WeightedValue],
+    tolerance: Tolerance,
+    rules: &Rules,
+) -> Vec<Vec<usize>> {
+    let add = |people: &mut Vec<Vec<usize>>, at: usize| {
+        let fits = |forms: &&mut Vec<usize>| {
+            let known = forms.iter().map(|form| names[*form].0.as_str());
+            let mut known = known.filter(|name| PersonName::has_last(name)).peekable();
+            known.peek().is_none()
+                || known.any(|one| !rules.names.have_two_last_names(one, &names[at].0))
         };
-        let mut forms = vec![main];
-        add_slips(&mut forms, &mut rest);
-        // Short forms make no chain: Sam does not join Samuel and Samantha.
-        let short: Vec<_> = rest
-            .extract_if(.., |(name, _)| forms.iter().any(|(form, _)| rules.same_name(form, name)))
-            .collect();
-        forms.extend(short);
-        add_slips(&mut forms, &mut rest);
-        people.push(forms.iter().map(|(_, days)| days).sum());
+        match people.iter_mut().find(fits) {
+            Some(forms) => forms.push(at),
+            None => people.push(vec![at]),
+        }
+    };
+    let mut people = Vec::new();
+    for forms in by_first_name(names, tolerance, rules) {
+        let mut namesakes = Vec::new();
+        forms.into_iter().for_each(|at| add(&mut namesakes, at));
+        people.append(&mut namesakes);
     }
-    people.sort_unstable_by_key(|days| Reverse(*days));
+    for at in in_order(names).into_iter().filter(|at| !PersonName::has_first(&names[*at].0)) {
+        add(&mut people, at);
+    }
     people
 }
 
-/// The first name of each person, with the days of all names that are the same.
-fn by_person<'a, T>(
-    names: &'a [T],
-    read: impl Fn(&'a T) -> (&'a str, u32),
-    same: impl Fn(&str, &str) -> bool,
-) -> Vec<(&'a T, u32)> {
-    let mut people: Vec<(&T, u32)> = Vec::new();
-    for one in names {
-        let (name, days) = read(one);
-        match people.iter_mut().find(|(known, _)| same(read(known).0, name)) {
-            Some((_, sum)) => *sum = sum.saturating_add(days),
-            None => people.push((one, days)),
+/// The indexes of the names with each first name. Two errors of one name can be far from each
+/// other, so a chain of errors is one name.
+fn by_first_name(names: &[WeightedValue], tolerance: Tolerance, rules: &Rules) -> Vec<Vec<usize>> {
+    let name = |at: &usize| names[*at].0.as_str();
+    let add_slips = |forms: &mut Vec<usize>, rest: &mut Vec<usize>| {
+        while tolerance == Tolerance::Slips
+            && let Some(at) = rest.iter().position(|other| {
+                forms.iter().any(|form| rules.slip(name(form), name(other)).is_some())
+            })
+        {
+            forms.push(rest.remove(at));
         }
+    };
+    let mut rest = in_order(names);
+    rest.retain(|at| PersonName::has_first(name(at)));
+    let mut groups = Vec::new();
+    while !rest.is_empty() {
+        let mut forms = vec![rest.remove(0)];
+        add_slips(&mut forms, &mut rest);
+        // Short forms make no chain: Sam does not join Samuel and Samantha.
+        let is_form =
+            |other: &mut usize| forms.iter().any(|at| rules.same_name(name(at), name(other)));
+        let short: Vec<usize> = rest.extract_if(.., is_form).collect();
+        forms.extend(short);
+        add_slips(&mut forms, &mut rest);
+        groups.push(forms);
     }
-    people
+    groups
+}
+
+/// The indexes of the values, the most frequent first.
+fn in_order(values: &[WeightedValue]) -> Vec<usize> {
+    let mut indexes: Vec<usize> = (0..values.len()).collect();
+    indexes.sort_by_key(|at| (Reverse(values[*at].1), &values[*at].0));
+    indexes
 }
 
 /// Whether no person has more than half of the days.
@@ -82,83 +136,63 @@ pub(crate) fn is_none_dominant(people: &[u32]) -> bool {
     people.first().is_some_and(|first| first.saturating_mul(2) <= all)
 }
 
-/// The first names of a vertex.
-pub(crate) fn first_names<E>(
-    graph: &Graph<'_, E>,
-    vertex: KeyId,
-    row: &VertexRow,
-) -> Result<Vec<WeightedValue>, E> {
-    Ok(weighted(trait_rows(graph, vertex, row, TraitKind::FirstName)?.iter()))
-}
-
-/// The name of the person whom a mailbox belongs to: the one with most days. Of two with equally
-/// many it is the earlier one, because a mailbox exists before others type it.
-pub(crate) fn owner_name<E>(
-    graph: &Graph<'_, E>,
-    mailbox: KeyId,
-    row: &VertexRow,
-) -> Result<Option<String>, E> {
-    let order = |name: &TraitRow, days: u32| {
-        (Reverse(days), name.days.keys().next().copied(), name.value.clone())
-    };
-    let mut names = trait_rows(graph, mailbox, row, TraitKind::FirstName)?;
-    names.sort_by_key(|name| order(name, count_days(name)));
-    let same = |a: &str, b: &str| graph.rules.near_name(a, b);
-    let people = by_person(&names, |name| (&name.value, count_days(name)), same);
-    let owner = people.into_iter().min_by_key(|(name, days)| order(name, *days));
-    Ok(owner.map(|(name, _)| name.value.clone()))
-}
-
-fn count_days(row: &TraitRow) -> u32 {
-    u32::try_from(row.days.len()).unwrap_or(u32::MAX)
-}
-
-/// The first names and the birth dates of a vertex.
+/// The names and the birth dates of a vertex.
 pub(crate) fn names_and_dates<E>(
     graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
 ) -> Result<(Vec<WeightedValue>, Vec<WeightedValue>), E> {
-    let rows = all_trait_rows(graph, vertex, row)?;
-    let of = |wanted| weighted(rows.iter().filter(|(kind, _)| *kind == wanted).map(|(_, row)| row));
-    Ok((of(TraitKind::FirstName), of(TraitKind::BirthDate)))
+    let weighted =
+        |row: &TraitRow| (row.value.clone(), u32::try_from(row.days.len()).unwrap_or(u32::MAX));
+    read(graph, vertex, row, weighted)
 }
 
-fn weighted<'a>(rows: impl Iterator<Item = &'a Arc<TraitRow>>) -> Vec<WeightedValue> {
-    let mut found: Vec<WeightedValue> =
-        rows.map(|row| (row.value.clone(), count_days(row))).collect();
-    found.sort();
-    found
-}
-
-fn trait_rows<E>(
+/// The same with their days.
+pub(crate) fn given<E>(
     graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-    wanted: TraitKind,
-) -> Result<Vec<Arc<TraitRow>>, E> {
-    let rows = all_trait_rows(graph, vertex, row)?.into_iter();
-    Ok(rows.filter(|(kind, _)| *kind == wanted).map(|(_, row)| row).collect())
+) -> Result<(Vec<Given>, Vec<Given>), E> {
+    let given = |row: &TraitRow| Given {
+        value: row.value.clone(),
+        days: row.days.keys().copied().collect(),
+    };
+    read(graph, vertex, row, given)
 }
 
-/// The names and dates of a vertex with their kinds, without those that a login gave for others.
-fn all_trait_rows<E>(
+/// The same without any weight.
+pub(crate) fn typed<E>(
     graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-) -> Result<Vec<(TraitKind, Arc<TraitRow>)>, E> {
-    if row.traits == 0 || row.traits > TRAITS_READ_MAX {
-        return Ok(Vec::new());
+) -> Result<Description, E> {
+    let (names, dates) = read(graph, vertex, row, |row| row.value.clone())?;
+    Ok(Description { names: names.into_iter().collect(), birth_dates: dates.into_iter().collect() })
+}
+
+/// The names and dates of a vertex in order, without those that a login gave for others.
+fn read<E, T>(
+    graph: &Graph<'_, E>,
+    vertex: KeyId,
+    row: &VertexRow,
+    form: impl Fn(&TraitRow) -> T,
+) -> Result<(Vec<T>, Vec<T>), E> {
+    if row.traits == 0 || has_too_many(row) {
+        return Ok((Vec::new(), Vec::new()));
     }
     let limit = usize::try_from(row.traits).unwrap_or(usize::MAX);
-    let rows = graph.scan(&RowPrefix::Traits(vertex), None, limit)?;
-    let is_foreign =
-        |value| matches!(&row.class, Class::Proxy { traits, .. } if traits.contains(&value));
-    let found = rows.into_iter().filter_map(|(key, value)| match (key, value) {
-        (RowKey::Trait { kind, value, .. }, RowValue::Trait(row)) if !is_foreign(value) => {
-            Some((kind, row))
+    let is_foreign = |value: &ValueId| matches!(&row.class, Class::Proxy { traits, .. } if traits.contains(value));
+    let mut rows: Vec<(TraitKind, Arc<TraitRow>)> = Vec::new();
+    for found in graph.scan(&RowPrefix::Traits(vertex), None, limit)? {
+        if let (RowKey::Trait { kind, value, .. }, RowValue::Trait(row)) = found
+            && !is_foreign(&value)
+        {
+            rows.push((kind, row));
         }
-        _ => None,
-    });
-    Ok(found.collect())
+    }
+    rows.sort_by(|a, b| a.1.value.cmp(&b.1.value));
+    let of = |wanted| {
+        rows.iter().filter(|(kind, _)| *kind == wanted).map(|(_, row)| form(row)).collect()
+    };
+    Ok((of(TraitKind::FirstName), of(TraitKind::BirthDate)))
 }

@@ -9,6 +9,7 @@ use crate::model::{
     Stopped, VertexRow,
 };
 use crate::ownership::membership::has_no_owner;
+use crate::ownership::namesakes::sharers;
 use crate::ownership::{kept_browsers, owner};
 use crate::people::partition::{Partition, partition};
 use crate::people::refusal::refusal;
@@ -141,6 +142,11 @@ fn owner_path<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<(Vec<Step>, 
         };
         steps.push(step(graph, at, next, LinkRule::Owned)?);
         at = next;
+        // The asset has the name of one who shares this mailbox, phone or card.
+        if graph.vertex(next)?.is_some_and(|row| sharers(row).contains(&owner)) {
+            steps.push(step(graph, next, owner, LinkRule::Owned)?);
+            at = owner;
+        }
     }
     Ok((steps, at))
 }

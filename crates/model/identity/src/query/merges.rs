@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use crate::model::vendor_ids::VENDOR_PAIR_LAYER;
 use crate::model::{
-    Doubt, KeyId, LinkRule, Merge, Placement, ProfileView, Refused, Step, VertexRow,
+    Description, Doubt, KeyId, LinkRule, Merge, Placement, ProfileView, Refused, Step, VertexRow,
 };
 use crate::ownership::owner;
-use crate::people::traits::first_names;
+use crate::people::traits::names_and_dates;
 use crate::query::explain::{around, step};
 use crate::query::lookup::root_now;
+use crate::query::origin::origin;
 use crate::query::subgraph::owner_within;
 use crate::store::graph::Graph;
 
@@ -38,9 +39,11 @@ pub(crate) fn merges<E>(graph: &mut Graph<'_, E>, view: &ProfileView) -> Result<
         return Ok(merges);
     }
     let names = customer_names(graph, &outwards)?;
+    let confirmed = confirmed_names(graph, &merges)?;
     for merge in merges.iter_mut().filter(|one| !matches!(one.rule, LinkRule::MustLink(_))) {
         merge.doubts = doubts(graph, view.root, first, merge)?;
-        merge.names = other_name(graph, &names, merge.joined)?;
+        let differing = other_name(graph, &names, merge)?;
+        merge.names = differing.filter(|[_, other]| !confirmed.contains(other));
         merge.doubts.extend(merge.names.is_some().then_some(Doubt::DifferentName));
     }
     Ok(merges)
@@ -175,21 +178,50 @@ fn customer_names<E>(graph: &mut Graph<'_, E>, vertices: &[KeyId]) -> Result<Vec
     Ok(Vec::new())
 }
 
-/// The customer's name and a name of the vertex, if that is none of theirs.
+/// The names of the people whom a `must-link` has joined. They are the customer's by a decision.
+fn confirmed_names<E>(graph: &mut Graph<'_, E>, merges: &[Merge]) -> Result<BTreeSet<String>, E> {
+    let mut joined = BTreeSet::new();
+    let mut names = BTreeSet::new();
+    // Each merge follows that of its known end.
+    for merge in merges.iter().filter(|one| one.rule != LinkRule::Owned) {
+        if matches!(merge.rule, LinkRule::MustLink(_)) || joined.contains(&merge.known) {
+            joined.insert(merge.joined);
+            names.extend(names_of(graph, merge.joined)?);
+        }
+    }
+    Ok(names)
+}
+
+/// The customer's name, and another one that has come with a merge.
 fn other_name<E>(
     graph: &mut Graph<'_, E>,
     customer: &[String],
-    vertex: KeyId,
+    merge: &Merge,
 ) -> Result<Option<[String; 2]>, E> {
     let Some(own) = customer.first() else { return Ok(None) };
     let rules = graph.rules;
-    let is_other = |name: &String| customer.iter().all(|own| rules.is_another(own, [name]));
-    Ok(names_of(graph, vertex)?.into_iter().find(is_other).map(|other| [own.clone(), other]))
+    let differs = |person: &Description, name: &str| {
+        person.contradiction(&Description::named(name), rules).is_some()
+    };
+    let person =
+        Description { names: customer.iter().cloned().collect(), ..Description::default() };
+    let mut other = names_of(graph, merge.joined)?.into_iter().find(|name| differs(&person, name));
+    // A name beside a login counts for the login, so only the evidence says what came with it.
+    let usual = Description::named(own);
+    if other.is_none() && customer.iter().any(|name| differs(&usual, name)) {
+        let origin = origin(graph, merge.known, merge.joined)?;
+        let evidence = origin.ways.iter().flatten().flat_map(|beginning| &beginning.evidence);
+        let given = Vec::from_iter(evidence.flat_map(|one| one.first_names.keys()));
+        if given.iter().all(|name| differs(&usual, name)) {
+            other = given.first().map(|name| (*name).clone());
+        }
+    }
+    Ok(other.map(|other| [own.clone(), other]))
 }
 
 fn names_of<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Vec<String>, E> {
     let Some(row) = graph.shared_vertex(vertex)? else { return Ok(Vec::new()) };
-    let mut names = first_names(graph, vertex, &row)?;
+    let (mut names, _) = names_and_dates(graph, vertex, &row)?;
     names.sort_by_key(|(_, days)| u32::MAX - days);
     Ok(names.into_iter().map(|(name, _)| name).collect())
 }

@@ -86,12 +86,13 @@ pub(crate) fn roots<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Vec<Ke
     Ok(roots)
 }
 
-/// The root of the profile that a holder forms. An asset that is unowned on some days or always
-/// forms one by itself.
+/// The root of the profile that a holder forms. An asset that is lent, or unowned on some days or
+/// always, forms one by itself.
 fn root(holder: KeyId, row: Option<&VertexRow>) -> Option<KeyId> {
-    match &row?.placement {
+    let row = row?;
+    match &row.placement {
         Placement::Profile { root } => Some(*root),
-        Placement::Owned { .. } => None,
+        Placement::Owned { .. } => row.is_lent().then_some(holder),
         Placement::ByDay { .. } | Placement::Unowned { .. } => Some(holder),
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::model::{Class, Contradiction, KeyId, Reason, Refused};
 use crate::ownership::exclusion;
-use crate::ownership::owner::owner_candidates;
+use crate::ownership::surroundings::owner_candidates;
 use crate::people::sighting::sighting;
 use crate::query::lookup::root_now;
 use crate::store::graph::Graph;
@@ -22,8 +22,12 @@ pub(super) fn between<E>(
         return Ok(None);
     };
     let contradiction = match reason.clone() {
-        Reason::FirstNames(typed, owner) if forwards => Some(Contradiction::Values(typed, owner)),
-        Reason::FirstNames(typed, owner) => Some(Contradiction::Values(owner, typed)),
+        Reason::FirstNames(typed, owner)
+        | Reason::LastNames(typed, owner)
+        | Reason::BirthDates(typed, owner) => Some(match forwards {
+            true => Contradiction::Values(typed, owner),
+            false => Contradiction::Values(owner, typed),
+        }),
         _ => None,
     };
     Ok(Some(Refused { from, to, reason, contradiction, seen: sighting(graph, from, to)? }))
@@ -49,9 +53,9 @@ fn refusal<E>(
         return Ok(Some((root, Reason::ForAnother)));
     }
     let found = owner_candidates(graph, asset, &row)?;
-    for (mailbox, reason) in found.refused.into_iter().chain(found.refused_claims) {
-        if root_now(graph, mailbox)? == Some(root) {
-            return Ok(Some((mailbox, reason)));
+    for (person, reason) in found.refused.into_iter().chain(found.refused_claims) {
+        if root_now(graph, person)? == Some(root) {
+            return Ok(Some((person, reason)));
         }
     }
     Ok(None)

@@ -13,6 +13,7 @@ fn contribution(number: u32) -> Contribution {
         day,
         first_name: Some(format!("name-{}", number % 29)),
         birth_date: number.is_multiple_of(3).then(|| format!("1990-01-{:02}", number % 28)),
+        identified_at: number.is_multiple_of(5).then(|| crate::Moment((number % 11).into(), 0)),
     }
 }
 

@@ -12,6 +12,7 @@ mod graphs;
 mod hubs;
 mod lookup;
 mod merging;
+mod namesakes;
 mod pending;
 mod people;
 mod preview;
@@ -32,9 +33,9 @@ use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 use crate::{
     Cause, Day, EXTENT_ROWS_MAX, Effects, Evidence, EvidenceIdentifier, Fact, FactId, IdentifierId,
-    KeyId, Matching, MatchingFunction, MatchingKey, Memory, Placement, Rank, Reader, Resolver,
-    RowKey, RowPrefix, RowValue, Rules, Source, SourceId, Stage, Statement, StrandId, Trust, Undo,
-    ValueId,
+    KeyId, Matching, MatchingFunction, MatchingKey, Memory, Moment, Placement, Rank, Reader,
+    Resolver, RowKey, RowPrefix, RowValue, Rules, Source, SourceId, Stage, Statement, StrandId,
+    Trust, Undo, ValueId,
 };
 
 pub(crate) const NAMESPACES: [(&str, bool); 8] = [
@@ -129,12 +130,19 @@ pub(crate) fn seen(identifiers: &str, days: &[u32]) -> Evidence {
         days: days.iter().map(|day| Day(*day)).collect(),
         first_names: BTreeMap::new(),
         birth_dates: BTreeMap::new(),
+        identified_at: None,
     }
 }
 
 pub(crate) fn named(name: &str, mut evidence: Evidence) -> Evidence {
     evidence.first_names.insert(name.to_owned(), evidence.days.clone());
     evidence
+}
+
+/// The evidence of a message that gave a login its address at this minute of its last day.
+pub(crate) fn identified(minute: u32, evidence: Evidence) -> Evidence {
+    let at = evidence.days.last().map(|day| Moment(day.0.into(), minute.into()));
+    Evidence { identified_at: at, ..evidence }
 }
 
 /// The evidence in another trust class, which is a strand of its own.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::model::{
-    Class, Evidence, KeyId, Placement, Rank, Rules, Scope, Sharing, Stage, StrandId, VertexRow,
+    Class, Evidence, KeyId, Placement, Rank, Rules, Scope, Stage, StrandId, VertexRow,
 };
 use crate::ownership::attribution;
 use crate::ownership::membership::{attributes_per_strand, sync_member_rows};
@@ -253,8 +253,9 @@ fn enqueue_mailbox<E>(
     let rules = graph.rules;
     if let Some(row) = graph.vertex(mailbox)? {
         let logins = rules.logins(row);
-        let is_named = names && logins > 0 && row.traits > 0 || row.owner_name.is_some();
-        if logins > 1 || row.traits > 1 || is_named || row.class != Class::Plain {
+        let is_named = names && logins > 0 && row.traits > 0;
+        let has_others = !row.foreign.is_empty() || row.class != Class::Plain;
+        if logins > 1 || row.traits > 1 || is_named || has_others {
             work.add(Stage::MAILBOX, mailbox);
         }
     }
@@ -294,6 +295,10 @@ pub(crate) fn traits_changed<E>(
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(());
     };
+    // The names on a device stand in for those of its messages without one.
+    if appeared && row.attributed_strands > 0 && rules.is_device(row.rank) {
+        work.add(Stage::STRANDS, vertex);
+    }
     if !rules.is_person(&row) {
         work.add(Stage::ownership(rules.namespace(row.rank).layer), vertex);
         return Ok(());
@@ -312,24 +317,6 @@ pub(crate) fn traits_changed<E>(
         enqueue_mailbox(graph, vertex, false, work)?;
         if appeared {
             work.add(Stage::MAILBOX, vertex);
-        }
-    }
-    let mut assets = neighbours(graph, vertex, |rules, rank| !rules.names_people(rank))?;
-    assets.extend(followers(graph, vertex)?);
-    // The name of a mailbox's person is one of several.
-    let may_be_another = appeared || row.traits > 1;
-    for (asset, rank) in assets {
-        let Some(row) = graph.vertex(asset)? else {
-            continue;
-        };
-        // Strands under a shared phone or card go to the sharer with the same name.
-        let is_by_name = rules.namespace(rank).sharing == Sharing::ByName;
-        if is_by_name && matches!(row.placement, Placement::Unowned { .. }) {
-            work.add(Stage::STRANDS, asset);
-        }
-        // An asset with names of others belongs to somebody else.
-        if may_be_another && row.traits > 0 && !rules.is_person(row) {
-            work.add(Stage::ownership(rules.namespace(rank).layer), asset);
         }
     }
     Ok(())
@@ -439,7 +426,7 @@ pub(crate) fn eligibility_changed<E>(
     Ok(())
 }
 
-/// A strand appeared, disappeared, or changed its first names.
+/// A strand appeared, disappeared, or changed its names.
 pub(crate) fn strand_changed<E>(
     graph: &mut Graph<'_, E>,
     strand: StrandId,
@@ -451,11 +438,10 @@ pub(crate) fn strand_changed<E>(
     let Some(evidence) = new.or(old) else {
         return Ok(());
     };
-    let same = match (old, new) {
-        (Some(old), Some(new)) => old.first_names.keys().eq(new.first_names.keys()),
-        _ => false,
-    };
-    if !same && may_be_attributed(graph, evidence)? {
+    // Days only matter beside names.
+    let is_same =
+        old.zip(new).is_some_and(|(old, new)| !old.describes_person() && !new.describes_person());
+    if !is_same && may_be_attributed(graph, evidence)? {
         work.add_strand(Stage::STRAND, strand);
     }
     if old.is_some() && new.is_some() {

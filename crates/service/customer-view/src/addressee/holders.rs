@@ -15,8 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
 use acquaint_identity::{
-    Class, Evidence, IdentifierId, KeyId, Lookup, Member, Placement, ProfileView, Rank, Reader,
-    RowKey, RowPrefix, RowValue, Scope, VertexRow,
+    Class, Evidence, IdentifierId, KeyId, Lookup, Member, ProfileView, Rank, Reader, RowKey,
+    RowPrefix, RowValue, Scope, VertexRow,
 };
 use acquaint_profile::rollup::Parts;
 use acquaint_profile::{Day, Identifier, StrandId};
@@ -139,8 +139,7 @@ impl ReadContext<'_> {
         };
         let logins = |(rank, count): (&Rank, &u32)| if self.is_login(*rank) { *count } else { 0 };
         let logins: u32 = row.neighbours.iter().chain(row.claims.iter()).map(logins).sum();
-        let has_one_owner =
-            matches!(row.placement, Placement::Profile { .. } | Placement::Owned { .. });
+        let has_one_owner = row.has_one_user();
         let has_claim = row.claims.keys().any(|rank| !self.is_device(*rank));
         Ok(logins > 1 || has_claim || !has_one_owner || row.class != Class::Plain || row.blocks > 0)
     }

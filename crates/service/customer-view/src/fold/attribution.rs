@@ -70,10 +70,10 @@ impl Attribution {
         if let Some(found) = self.profiles.get(&holder) {
             return Ok(*found);
         }
-        let found = match holder == vertex {
-            true => profile_of_placed(context, vertex, Some(row.placement.clone()))?,
-            false => profile_of(context, holder)?,
-        };
+        let of_holder = if holder == vertex { Some(row.clone()) } else { row_of(context, holder)? };
+        // A lent phone or card itself holds the messages that are not its owner's.
+        let placed = of_holder.filter(|row| !row.is_lent()).map(|row| row.placement.clone());
+        let found = profile_of_placed(context, holder, placed)?;
         keep(&mut self.profiles, holder, found);
         Ok(found)
     }
@@ -127,8 +127,12 @@ fn profile_of(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Identif
 }
 
 fn placement(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Placement>, Error> {
+    Ok(row_of(context, vertex)?.map(|row| row.placement.clone()))
+}
+
+fn row_of(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Arc<VertexRow>>, Error> {
     Ok(match context.rows().get(&RowKey::Vertex { vertex })? {
-        Some(RowValue::Vertex(row)) => Some(row.placement.clone()),
+        Some(RowValue::Vertex(row)) => Some(row),
         _ => None,
     })
 }

@@ -2,7 +2,7 @@
 //!
 //! - The day is that of the interaction. For a public key it is the day of receipt: distinct days
 //!   make a link strong, and a browser must not be able to invent them.
-//! - First names and birth dates come from the traits of a person, never from those of a group.
+//! - Names and birth dates come from the traits of a person, never from those of a group.
 //! - Names are stored in the spelling in which they are compared. Stand-ins and default dates are
 //!   left out.
 //! - A statement about a known customer has the least authority. With that of a server, it would
@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_identity::{Contribution, Day, NameFields, NameRules, PersonName, Trust};
+use acquaint_identity::{Contribution, Day, Moment, NameFields, NameRules, PersonName, Trust};
 use acquaint_profile::{
     FIRST_NAME_TRAITS, FULL_NAME_TRAITS, Interaction, Kind, LAST_NAME_TRAITS, MessageId, Value,
 };
@@ -25,7 +25,7 @@ const TYPED: &str = "typedByVisitor";
 type Traits = BTreeMap<String, Value>;
 
 /// The contribution of a normalized interaction.
-pub(crate) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
+pub fn of(interaction: &Interaction, trust: Trust) -> Contribution {
     let day = match trust {
         Trust::Public | Trust::Verified => interaction.received.day(),
         Trust::Server => interaction.time.day(),
@@ -43,7 +43,18 @@ pub(crate) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
         day: Day(day.0),
         first_name: comparable_name(&traits),
         birth_date: birth_date(&traits),
+        identified_at: gives_address(interaction).then(|| {
+            Moment(interaction.time.0, u64::from_be_bytes(interaction.sequence.to_bytes()))
+        }),
     }
+}
+
+/// Whether a message sets the address of a login. Other messages have no time in the evidence, so
+/// that a further one of the same day leaves it unchanged.
+fn gives_address(interaction: &Interaction) -> bool {
+    interaction.kind == Kind::Identify
+        && interaction.traits.contains_key("email")
+        && interaction.identifiers.iter().any(|one| one.namespace.as_str() == "user_id")
 }
 
 /// The traits in the context. Those of the message take precedence.
@@ -64,8 +75,7 @@ fn text<'a>(traits: &[&'a Traits], names: &[&str]) -> Option<&'a str> {
 }
 
 fn comparable_name(traits: &[&Traits]) -> Option<String> {
-    let name = person_name(traits)?;
-    (!name.first().is_empty()).then(|| name.as_str().to_owned())
+    person_name(traits).map(|name| name.as_str().to_owned())
 }
 
 fn person_name(traits: &[&Traits]) -> Option<PersonName> {
@@ -106,7 +116,7 @@ mod tests {
             ),
             (json!({"name": "Holt, Mary", "birthday": "1900-01-01"}), Some("mary|holt"), None),
             (json!({"first_name": "Guest", "birthday": "6.5.1984"}), None, None),
-            (json!({"lastName": "Holt"}), None, None),
+            (json!({"lastName": "Holt"}), Some("|holt"), None),
             (json!({"name": "Hale Tools Ltd"}), None, None),
         ] {
             let traits = Value::map_from_json("traits", traits).unwrap();

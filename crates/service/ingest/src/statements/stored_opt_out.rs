@@ -8,9 +8,9 @@ use acquaint_access::Workspace;
 use acquaint_customer_view::{Attribution, Holders, ReadContext, SharersPage};
 use acquaint_error::Error;
 use acquaint_identity::KeyId;
-use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts};
+use acquaint_profile::rollup::{Consent, Consents, Entry, PartReader, Parts};
 use acquaint_profile::{
-    IdentifierId, Identifiers, Interaction, MessageId, Monoid, Rollup, StrandId, Timestamp,
+    IdentifierId, Identifiers, Interaction, MessageId, Monoid, Rollup, StrandId, Timestamp, Trust,
     WorkspaceId, same_purpose,
 };
 use acquaint_storage::row::{InteractionRow, RollupRow};
@@ -83,6 +83,41 @@ impl StoredOptOut {
     ) -> Result<Option<Interaction>, Error> {
         let is_lacking = self.is_lacking_at(context, &self.purpose, place)?;
         Ok(is_lacking.then(|| self.opt_out.copy(&self.purpose, place)))
+    }
+
+    /// The grants among some decisions that lift it. That of a page lifts only a page's opt-out.
+    pub fn lifting<'a>(&self, decisions: &'a Consents) -> impl Iterator<Item = &'a Entry<Consent>> {
+        let lifting = decisions.entries.iter().filter(|(key, entry)| {
+            matches!(entry.value, Consent::Granted | Consent::GrantedUntil(_))
+                && entry.time > self.entry.time
+                && same_purpose(&key.subject, &self.purpose)
+                && (!key.public || self.row.interaction.trust == Trust::Public)
+        });
+        lifting.map(|(_, entry)| entry)
+    }
+
+    /// The messages of such grants that are the latest decisions under an anchor.
+    pub fn lifting_under(
+        &self,
+        context: &ReadContext<'_>,
+        anchor: IdentifierId,
+    ) -> Result<Vec<InteractionRow>, Error> {
+        let (view, workspace) = (&context.view, context.workspace.id);
+        let decisions = consents_under(view, workspace, anchor)?.consents;
+        let mut rows = Vec::new();
+        for grant in self.lifting(&decisions) {
+            rows.extend(interaction_of(view, workspace, anchor, grant)?);
+        }
+        Ok(rows)
+    }
+
+    /// A copy of it just after a grant that must not lift it.
+    pub fn copy_after(&self, grant: Timestamp, place: &Identifiers) -> Interaction {
+        let mut copy = self.opt_out.copy(&self.purpose, place);
+        let origin = format!("{}\n{}", copy.message_id.as_str(), grant.0);
+        copy.message_id = MessageId::derived_as(MessageId::COPY, origin.as_bytes());
+        copy.time = Timestamp(grant.0 + 1);
+        copy
     }
 
     fn is_lacking_at(

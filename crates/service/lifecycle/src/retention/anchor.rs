@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_api::retention::RetentionCounts;
 use acquaint_customer_view::{Attribution, ReadContext, is_complete};
 use acquaint_error::Error;
-use acquaint_identity::{Class, Lookup, Placement, Rank, Scope};
+use acquaint_identity::{Class, Lookup, Rank, Scope};
 use acquaint_ingest::expiry;
 use acquaint_profile::{Flags, IdentifierId, Interaction, StrandId, Timestamp};
 use acquaint_replica::rollups::rollup_in;
@@ -204,8 +204,7 @@ impl AnchorSweep {
         for id in row.interaction.identifiers.ids(&context.workspace.secret) {
             let Some(vertex) = rows::vertex_of(context, id)? else { continue };
             let Some(vertex) = rows::vertex_row(context, vertex)? else { continue };
-            let has_one_owner =
-                matches!(vertex.placement, Placement::Profile { .. } | Placement::Owned { .. });
+            let has_one_owner = vertex.has_one_user();
             let rules = &context.serving_rules().rules;
             let has_logins = vertex
                 .neighbours

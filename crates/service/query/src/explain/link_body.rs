@@ -31,7 +31,8 @@ pub(crate) fn refusals_withheld() -> WithheldBody {
 
 /// An accepted link.
 pub fn accepted(context: &ReadContext<'_>, step: &Step, weakest: bool) -> Result<LinkBody, Error> {
-    let (since, claimed) = since::of_link(context, step)?;
+    // The last links of a large graph must have their times too. Its size bounds their number.
+    let (since, claimed) = context.apart(|| since::of_link(context, step))?;
     let seen = Seen::of(context, &step.seen)?;
     let fact = match step.rule {
         LinkRule::MustLink(fact) => Some(fact.to_string()),
@@ -191,6 +192,7 @@ fn reason(
             ("exclusive", between(&what))
         }
         Reason::FirstNames(..) => ("first_names", between("they have different first names")),
+        Reason::LastNames(..) => ("last_names", between("they have different last names")),
         Reason::BirthDates(..) => ("birth_dates", between("they have different birth dates")),
         Reason::Uncorroborated => {
             let what = match &seen.through {
@@ -198,7 +200,8 @@ fn reason(
                 None => "only a shared identifier".into(),
             };
             let detail = format!(
-                "both are known customers, and {what} links them, without a common name or birth date"
+                "both are known customers, and {what} links them; their names, addresses and \
+                 birth dates do not show that they are one person"
             );
             ("uncorroborated", detail)
         }
@@ -225,6 +228,10 @@ fn reason(
         Reason::ForAnother => {
             ("for_another", "the holder of the login gave the identifier for another person".into())
         }
+        Reason::Replaced => (
+            "replaced",
+            "the login gave the address on one day only, and replaced it on that day".into(),
+        ),
         Reason::Staff => (
             "staff",
             "the login belongs to staff, and the other identifier to a customer whom they served"

@@ -9,7 +9,7 @@ use acquaint_api::profiles::{FindingBody, FindingCode};
 use acquaint_api::review::MergeBody;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Doubt, Reader, Reason, RowKey, RowPrefix, RowValue};
+use acquaint_identity::{Doubt, Reader, RowKey, RowPrefix, RowValue};
 use acquaint_profile::readable::counted;
 
 use super::SAMPLES_MAX;
@@ -78,12 +78,12 @@ fn kept_apart(context: &ReadContext<'_>) -> Result<(Option<FindingBody>, bool), 
         let (RowKey::Candidate { vertex, other }, RowValue::Candidate(row)) = row else { continue };
         // Both ends have the row.
         if vertex < other
-            && is_in_doubt(&row.reason)
+            && candidates::is_in_doubt(&row.reason)
             && context.apart(|| candidates::undecided(context, vertex, other))?.is_some()
         {
             count += 1;
-            if samples.len() < SAMPLES_MAX {
-                samples.push(context.name(vertex)?);
+            if samples.is_empty() {
+                samples = vec![context.name(vertex)?, context.name(other)?];
             }
         }
     }
@@ -105,20 +105,4 @@ fn kept_apart(context: &ReadContext<'_>) -> Result<(Option<FindingBody>, bool), 
         merges: Vec::new(),
     });
     Ok((finding, is_whole))
-}
-
-/// Whether the two ends of a refused link can well be one person. The other reasons are decisions
-/// and certain signs of two people, or have findings of their own.
-fn is_in_doubt(reason: &Reason) -> bool {
-    !matches!(
-        reason,
-        Reason::NeverLink(_)
-            | Reason::Overruled(_)
-            | Reason::Exclusive(_)
-            | Reason::BirthDates(..)
-            | Reason::SharedMailbox
-            | Reason::Dominated(_)
-            | Reason::Staff
-            | Reason::PublicSource
-    )
 }

@@ -65,6 +65,7 @@ fn in_force(
         time: link.since.time.clone(),
         link: Some(link),
         keys,
+        separated: None,
         doubts: merge.doubts.iter().copied().map(doubt).collect(),
         names: (merge.names.as_ref())
             .map(|names| names.each_ref().map(|name| PersonName::readable(name))),
@@ -113,6 +114,7 @@ pub(super) fn of_change(
         time: decided_at(context, change.cause)?.or_else(|| link.as_ref()?.since.time.clone()),
         link,
         keys,
+        separated: if kind == ChangeKind::Merged { None } else { separated(context, change)? },
         doubts,
         names,
         old: profiles(&change.old)?,
@@ -121,20 +123,36 @@ pub(super) fn of_change(
     }))
 }
 
-/// The present relation between a profile that a merge has ended and one that it has left.
+/// The first two customers after a change. An asset that it has made shared is none.
+fn separated(
+    context: &ReadContext<'_>,
+    change: &ProfileChange,
+) -> Result<Option<[String; 2]>, Error> {
+    let mut customers = Vec::new();
+    for id in change.new.iter().take(PROFILES_MAX) {
+        customers.extend(context.customer(*id)?.map(|_| profile_id(*id)));
+    }
+    Ok(customers.first_chunk().cloned())
+}
+
+/// The present relation between the profiles of a merge: that of two who are apart again, if any.
 fn relation(
     context: &ReadContext<'_>,
     change: &ProfileChange,
     kind: ChangeKind,
 ) -> Result<Option<Explanation>, Error> {
-    let gone = change.old.difference(&change.new).next();
-    let other = change.old.iter().find(|id| Some(*id) != gone);
-    let (ChangeKind::Merged, Some(gone), Some(other)) = (kind, gone, other) else {
-        return Ok(None);
-    };
-    context.resolve(|resolver| match (resolver.resolve(*other)?, resolver.resolve(*gone)?) {
-        (Some(a), Some(b)) => resolver.explain(a, b).map(Some),
-        _ => Ok(None),
+    let mut ids = change.old.iter().take(PROFILES_MAX);
+    let (ChangeKind::Merged, Some(first)) = (kind, ids.next()) else { return Ok(None) };
+    context.resolve(|resolver| {
+        let mut relation = None;
+        for other in ids {
+            let ends = resolver.resolve(*first)?.zip(resolver.resolve(*other)?);
+            relation = ends.map(|(a, b)| resolver.explain(a, b)).transpose()?;
+            if !matches!(relation, Some(Explanation::Linked { .. })) {
+                break;
+            }
+        }
+        Ok(relation)
     })
 }
 

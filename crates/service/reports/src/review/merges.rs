@@ -22,6 +22,8 @@ use super::merge_body;
 
 /// The identifiers of the profiles that one page examines, at most.
 const IDENTIFIERS_MAX: usize = 30_000;
+/// The identifiers that the telling of one merge counts as. A page thus tells at most 1,500.
+const TELLING_COST: usize = 20;
 /// The log entries that one page examines, at most.
 const ENTRIES_MAX: usize = 5_000;
 /// Profiles in one read.
@@ -166,9 +168,11 @@ impl Page<'_, '_> {
         let is_whole = for_each_profile(context, after, |view, merges| {
             let of_pass = merges.iter().filter(|merge| merge.doubts.first() == doubt.as_ref());
             for merge in of_pass.skip(skip) {
-                if self.merges.len() == self.limit {
+                if self.merges.len() == self.limit || self.identifiers_left == 0 {
                     return Ok(false);
                 }
+                // The work counts, also if the link turns out to be no merge.
+                self.identifiers_left = self.identifiers_left.saturating_sub(TELLING_COST);
                 self.merges.extend(context.apart(|| merge_body::of_graph(context, view, merge))?);
                 skip += 1;
             }

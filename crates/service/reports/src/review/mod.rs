@@ -45,8 +45,8 @@ impl Reports {
         page: Option<&str>,
         limit: Option<usize>,
     ) -> Result<MergeCandidatesBody, Error> {
-        let (after, limit) = (page.map(parse_pair).transpose()?, size(limit)?);
-        let read = move |context: &ReadContext<'_>| candidates::page(context, after, limit);
+        let (from, limit) = (candidates::Place::of(page)?, size(limit)?);
+        let read = move |context: &ReadContext<'_>| candidates::page(context, from, limit);
         self.review(caller, Action::ListCandidates, read).await
     }
 
@@ -98,9 +98,4 @@ fn size(limit: Option<usize>) -> Result<usize, Error> {
 
 fn parse<T: FromStr>(token: &str) -> Result<T, Error> {
     token.parse().map_err(|_| Error::unknown_page())
-}
-
-fn parse_pair<A: FromStr, B: FromStr>(token: &str) -> Result<(A, B), Error> {
-    let (first, second) = token.split_once('-').unwrap_or_default();
-    Ok((parse(first)?, parse(second)?))
 }

@@ -98,8 +98,8 @@ fn next_step(merge: &MergeBody, decisions: &Decisions<'_>) -> Markup {
     html! {
         @if let Some([a, b]) = &merge.keys {
             (decisions.offer("Separate…", "never_link", &[a.as_str(), b.as_str()]))
-        } @else if let [a, b] = &merge.new[..] {
-            (decisions.report([Some(a.id.as_str()), Some(b.id.as_str())]))
+        } @else if let Some([a, b]) = &merge.separated {
+            (decisions.report([Some(a.as_str()), Some(b.as_str())]))
         }
     }
 }

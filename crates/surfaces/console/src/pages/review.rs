@@ -52,10 +52,7 @@ pub(super) async fn candidates(
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
-    let mut page =
-        service.merge_candidates(&query(fields), &decision::read_options(fields)).await?;
-    // Obvious relatives come last.
-    page.candidates.sort_by_key(|one| matches!(&*one.refusal.rule, "first_names" | "birth_dates"));
+    let page = service.merge_candidates(&query(fields), &decision::read_options(fields)).await?;
     let request = LookupRequest {
         keys: page.candidates.iter().flat_map(|one| one.profiles.clone()).collect(),
         fields: Some(vec!["traits".into(), "seen".into()]),

@@ -33,8 +33,8 @@ fn family() -> [Value; 3] {
     let traits = |email| json!({"email": email, "name": "Eva Holt", "phone": PHONE});
     [
         message("sign-up", (1, 8), json!({"userId": "eva", "traits": traits("eva@example.com")})),
-        message("order-1", (3, 10), json!({"traits": traits("lena@example.com")})),
-        message("order-2", (3, 11), json!({"traits": traits("lena@example.com")})),
+        message("order-1", (3, 10), json!({"traits": traits("sunny04@example.com")})),
+        message("order-2", (3, 11), json!({"traits": traits("sunny04@example.com")})),
     ]
 }
 
@@ -74,13 +74,13 @@ async fn a_guest_who_never_had_a_profile_is_told_in_any_order() {
         assert_eq!(first["doubts"], json!(["guest", "shared_thing"]), "{first:#}");
         assert_eq!((&first["kind"], &first["time"]), (&json!("merged"), &json!(time((3, 10)))));
         let link = &first["link"];
-        assert_eq!(link["b"], "email:lena@example.com");
+        assert_eq!(link["b"], "email:sunny04@example.com");
         assert_eq!(link["rule"], "same_asset_layer_1");
         assert_eq!(link["since"]["messageId"], "order-1");
         assert_eq!(link["since"]["source"], "backend");
         assert_eq!((&link["claimed"], &link["since"]["orEarlier"]), (&json!(false), &json!(false)));
 
-        let why = surface.get("/v1/explain?a=user_id:eva&b=email:lena@example.com").await.json();
+        let why = surface.get("/v1/explain?a=user_id:eva&b=email:sunny04@example.com").await.json();
         assert_eq!(why["path"].as_array().unwrap().last().unwrap()["since"], link["since"]);
         let finding = surface.get("/v1/identity/doctor").await.json()["findings"][0].take();
         assert_eq!((&finding["code"], &finding["count"]), (&json!("doubtful_merge"), &json!(1)));
@@ -95,7 +95,7 @@ async fn the_keys_of_a_merge_end_it_or_confirm_it() {
         send(&surface, family()).await;
         let keys = all(&surface, "merges", 100).await[0]["keys"].clone();
         let fact = state(&surface, kind, &keys).await;
-        let why = surface.get("/v1/explain?a=user_id:eva&b=email:lena@example.com").await.json();
+        let why = surface.get("/v1/explain?a=user_id:eva&b=email:sunny04@example.com").await.json();
         assert_eq!(why["verdict"], verdict);
         let merges = all(&surface, "merges", 100).await;
         assert!(merges.iter().all(|one| one["doubts"].is_null()), "{merges:#?}");
@@ -152,6 +152,33 @@ async fn a_browser_that_came_with_another_name_is_doubtful() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_pairs_in_doubt_come_before_obvious_relatives() {
+    let surface = Surface::open().await;
+    let person = |home: usize, name: Option<&str>| {
+        let id = format!("{}-{home}", name.unwrap_or("guest"));
+        let traits = json!({"email": format!("{id}@example.com"), "firstName": name,
+            "phone": format!("+120155501{home:02}")});
+        message(&id, (1, 8), json!({"traits": traits}))
+    };
+    let second = |home| person(home, (home > 2).then_some("Nora"));
+    send(&surface, (0..20).flat_map(|home| [person(home, Some("Ada")), second(home)])).await;
+    let pairs = all(&surface, "candidates", 2).await;
+    let rules = Vec::from_iter(pairs.iter().map(|one| one["refusal"]["rule"].as_str().unwrap()));
+    assert_eq!(rules, [&["uncorroborated"; 3][..], &["first_names"; 17]].concat());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_name_that_an_operator_has_joined_is_no_doubt() {
+    let surface = Surface::open().await;
+    let login = json!({"userId": "ada", "traits": {"name": "Ada Lund"}});
+    let guest = json!({"traits": {"email": "post@example.com", "name": "Nora Berg"}});
+    send(&surface, [message("a", (1, 8), login), message("b", (2, 8), guest)]).await;
+    state(&surface, "must_link", &json!(["user_id:ada", "email:post@example.com"])).await;
+    let merges = all(&surface, "merges", 100).await;
+    assert!(!merges.is_empty() && merges.iter().all(|one| one["doubts"].is_null()), "{merges:#?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn aliases_and_owners_of_phones_are_merges_too() {
     let surface = Surface::open().await;
     let alias = json!({"type": "alias", "messageId": "renamed", "timestamp": time((2, 8)),
@@ -171,7 +198,7 @@ async fn aliases_and_owners_of_phones_are_merges_too() {
 async fn a_merge_that_has_ended_is_still_told() {
     let surface = Surface::open().await;
     let [mother, order, _] = family();
-    let guest = json!({"traits": {"email": "lena@example.com"}});
+    let guest = json!({"traits": {"email": "sunny04@example.com"}});
     for one in [mother, message("newsletter", (2, 8), guest), order] {
         send(&surface, [one]).await;
     }
@@ -182,6 +209,9 @@ async fn a_merge_that_has_ended_is_still_told() {
     state(&surface, "never_link", &before[0]["keys"]).await;
     let after = recent().await;
     assert_eq!((&after[0]["kind"], &after[1]["kind"]), (&json!("split"), &json!("merged")));
+    let [a, b] = [0, 1].map(|at| after[0]["separated"][at].as_str().unwrap());
+    let report = surface.get(&format!("/v1/identity/wrong-merge?a={a}&b={b}")).await.json();
+    assert_eq!(report["periods"][0]["merged"], true, "{report:#}");
     assert_eq!(after[1]["link"]["rule"], "same_asset_layer_1");
     assert_eq!((&after[1]["time"], &after[1]["keys"]), (&json!(time((3, 10))), &Value::Null));
 }
@@ -241,7 +271,7 @@ async fn masks_and_purposes_hold() {
         let text = surface.ask(route, &masked, "").await.text;
         assert!(text.contains("shared_thing"), "{text}");
         assert!(
-            !["lena@", PHONE, "order-1", "\"keys\""].iter().any(|value| text.contains(value)),
+            !["sunny04@", PHONE, "order-1", "\"keys\""].iter().any(|value| text.contains(value)),
             "{text}"
         );
     }

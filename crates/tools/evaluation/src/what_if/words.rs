@@ -45,6 +45,10 @@ fn reason(reason: &Reason, rules: &Rules, name: impl Fn(KeyId) -> String) -> Str
             let [a, b] = [a, b].map(|name| PersonName::readable(name));
             format!("first names differ: {a}, {b}")
         }
+        Reason::LastNames(a, b) => {
+            let [a, b] = [a, b].map(|name| PersonName::readable(name));
+            format!("last names differ: {a}, {b}")
+        }
         Reason::BirthDates(a, b) => format!("birth dates differ: {a}, {b}"),
         Reason::Uncorroborated => "uncorroborated: only a shared identifier links them".to_owned(),
         Reason::NamespaceLimit(rank, limit) => {
@@ -57,6 +61,7 @@ fn reason(reason: &Reason, rules: &Rules, name: impl Fn(KeyId) -> String) -> Str
             "public source: only a public key links what a server described".to_owned()
         }
         Reason::ForAnother => "for another: the login gave it for someone else".to_owned(),
+        Reason::Replaced => "replaced: the login replaced the address on its only day".to_owned(),
         Reason::Staff => "staff login: it entered a customer's identifier".to_owned(),
     }
 }

@@ -77,9 +77,12 @@ impl Edited {
         Interaction { message_id: id.parse().unwrap(), time, ..self.revoked.interaction.clone() }
     }
 
-    fn contribution(&self, first_name: &str) -> Contribution {
+    fn contribution(&self, first_name: &str) -> impl serde::Serialize {
         let first_name = Some(first_name.to_owned());
-        Contribution { first_name, ..self.revoked.contribution.clone().unwrap() }
+        released_contribution(Contribution {
+            first_name,
+            ..self.revoked.contribution.clone().unwrap()
+        })
     }
 
     fn ingest(&self, id: &str, time: Timestamp) -> Vec<u8> {
@@ -94,6 +97,11 @@ impl Edited {
             (released(&sibling), false, strand, anchor, identifiers, self.contribution("ada"));
         value(&(INGEST, workspace, vec![message]))
     }
+}
+
+/// A contribution as the releases wrote it.
+fn released_contribution(one: Contribution) -> impl serde::Serialize {
+    (one.trust, one.alias, one.from_mail, one.day, one.first_name, one.birth_date)
 }
 
 #[test]
@@ -185,7 +193,7 @@ fn the_orders_of_pages_count_again_if_only_imports_have_sent_others() {
 
     let imported = sent.into_iter().zip(1..).map(|((key, _, mut one), run)| {
         one.interaction.set_import_run(Some(run));
-        let contribution = one.contribution.unwrap();
+        let contribution = released_contribution(one.contribution.unwrap());
         (key, value(&(released(&one.interaction), one.strand, contribution, one.revoked_by)))
     });
     edited.put("data", imported);

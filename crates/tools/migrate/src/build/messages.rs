@@ -1,7 +1,7 @@
 //! Turns old interactions into messages for the living machine of one anchors group.
 //!
-//! A message keeps its id, its anchor, its strand, its flags and its contribution. An amendment
-//! changes the contribution, and only the first release needs other strands.
+//! A message keeps its id, its anchor, its strand, its flags and the trust of its contribution.
+//! An amendment changes that trust, and only the first release needs other strands.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};

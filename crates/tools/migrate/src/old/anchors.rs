@@ -3,14 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, FactId};
+use acquaint_identity::{Contribution, Day, EvidenceIdentifier, FactId};
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsCommand, Annotate, RevokeMessage, RevokeStatements};
 use acquaint_storage::row::{FenceRow, Revocation, SeenRow};
 use acquaint_storage::{GroupId, MessageHash, SlotMap};
 use serde::Deserialize;
 
-use super::interaction::{OldInteraction, OldInteractionRow, OldRevise};
+use super::interaction::{OldContribution, OldInteraction, OldInteractionRow, OldRevise};
 use super::keys::{self, Fields, Place};
 use super::{OldStore, Release, first, value};
 use crate::Error;
@@ -68,7 +68,7 @@ pub(crate) enum OldAnchorsCommand {
 
 /// An interaction, whether it has daily rollups, its strand, anchor and evidence.
 type IngestMessage =
-    (OldInteraction, bool, StrandId, IdentifierId, Vec<EvidenceIdentifier>, Contribution);
+    (OldInteraction, bool, StrandId, IdentifierId, Vec<EvidenceIdentifier>, OldContribution);
 
 /// A position in an outbox.
 type Position = (u64, u32);
@@ -127,7 +127,7 @@ fn ingest(each: impl IntoIterator<Item = (WorkspaceId, Vec<IngestMessage>)>) -> 
     let messages = each.into_iter().flat_map(|(workspace, messages)| {
         messages.into_iter().map(move |(interaction, _, strand, anchor, _, contribution)| {
             let interaction = interaction.into();
-            let contribution = Some(contribution);
+            let contribution = Some(contribution.living(&interaction));
             let revoked_by = BTreeSet::new();
             OldMessage { workspace, anchor, strand, interaction, contribution, revoked_by }
         })
@@ -160,9 +160,18 @@ pub(super) fn message(release: Release, place: Place, bytes: &[u8]) -> Result<Ol
     let (interaction, strand, contribution, revoked_by): OldInteractionRow =
         value::decode(NAME, bytes)?;
     let interaction = interaction.into();
-    let contribution = Some(contribution);
+    let contribution = Some(contribution.living(&interaction));
     Ok(OldMessage { workspace, anchor, strand, interaction, contribution, revoked_by })
 }
+
+/// The names or birth dates of evidence, with their days.
+type Traits = BTreeMap<String, BTreeSet<Day>>;
+
+/// Evidence: its strand, source, revision, trust, anchor, identifiers, marks, days and traits.
+type Evidence = (
+    (StrandId, String, u32, acquaint_identity::Trust, IdentifierId, Vec<EvidenceIdentifier>),
+    (bool, bool, BTreeSet<Day>, Traits, Traits),
+);
 
 #[derive(Deserialize)]
 enum Selection {

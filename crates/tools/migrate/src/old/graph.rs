@@ -5,9 +5,11 @@
 //! pack   group, g, workspace, epoch | vertex              from format 2 on: its small tables
 //! ```
 //!
-//! The graph is no primary data. It is read only to find what an earlier algorithm had joined.
+//! The graph is no primary data. It is read only to find what an earlier release had joined.
 
-use acquaint_identity::{KeyId, MemberRow, ProfileRow, Scope, VertexRow};
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_identity::{Class, FactId, KeyId, MemberRow, Placement, ProfileRow, Rank, Scope};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 use acquaint_storage::GroupId;
 
@@ -27,6 +29,25 @@ const MEMBER: u8 = b'i';
 const ALL_STRANDS: [u8; 16] = [0; 16];
 /// The rows of one table of a vertex that are read. A customer has far fewer.
 const ROWS_MAX: usize = 65_536;
+
+/// The numbers of neighbours per namespace.
+type Counts = BTreeMap<Rank, u32>;
+/// The holders of a vertex, which end its row.
+type Holders = BTreeMap<KeyId, Scope>;
+/// The marks of a vertex: its traits, candidates, blocks, splits, facts, people and kiosks.
+type Marks = (u32, u32, bool, u32, u32, BTreeSet<FactId>, BTreeSet<KeyId>, u32);
+
+/// The row of a vertex: its rank, id and references, its neighbours, its marks, and the decisions.
+type VertexRow = (
+    (Rank, IdentifierId, u32, u32, u32),
+    (Counts, Counts, Counts, Counts),
+    Marks,
+    (u32, Option<String>, u32, Class, Placement),
+    Holders,
+);
+
+/// The same in release 25b63bb. Its classes and placements are the first ones of today.
+type FirstVertexRow = ((Rank, IdentifierId, u32), Counts, Marks, (u32, Class, Placement), Holders);
 
 /// A profile of the old graph.
 pub(crate) struct OldProfile {
@@ -50,21 +71,17 @@ pub(crate) struct OldGraph<'a> {
 }
 
 impl<'a> OldGraph<'a> {
-    /// The graph of a workspace, if algorithm 1 or 2 has made it. Release 25b63bb had other rows.
-    pub(crate) fn of_old_algorithm(
+    /// The graph of a workspace, if it has one.
+    pub(crate) fn of(
         store: &'a OldStore,
         group: GroupId,
         workspace: WorkspaceId,
     ) -> Result<Option<Self>, Error> {
-        if store.is_first_release() {
-            return Ok(None);
-        }
         let Some(epochs) = store.epochs(group, workspace)? else { return Ok(None) };
-        let rules = store.rules(group, workspace, epochs.serving)?;
         let start = keys::of_group(group, b'g');
         let scope =
             [&start[..], &workspace.0.to_be_bytes(), &epochs.serving.to_be_bytes()].concat();
-        Ok(rules.is_some_and(|rules| !rules.has_last_algorithm).then_some(Self { store, scope }))
+        Ok(Some(Self { store, scope }))
     }
 
     /// All profiles. A reader must stop at the first error.
@@ -82,7 +99,7 @@ impl<'a> OldGraph<'a> {
             // The days on which nobody else had the holder itself are in the row of its vertex.
             let mut own_days = None;
             for (_, bytes) in self.table(holder, VERTEX)? {
-                own_days = value::fields::<VertexRow>(ROW, &bytes)?.holders.get(&holder).cloned();
+                own_days = self.holders(&bytes)?.remove(&holder);
             }
             for (rest, bytes) in self.table(holder, MEMBER)? {
                 let mut fields = Fields(&rest);
@@ -96,6 +113,13 @@ impl<'a> OldGraph<'a> {
             }
         }
         Ok(OldProfile { id: IdentifierId(row.canonical.0), parts })
+    }
+
+    fn holders(&self, vertex: &[u8]) -> Result<Holders, Error> {
+        Ok(match self.store.is_first_release() {
+            true => value::fields::<FirstVertexRow>(ROW, vertex)?.4,
+            false => value::fields::<VertexRow>(ROW, vertex)?.4,
+        })
     }
 
     /// The rows of a vertex in one table, each with the end of its key. They are either all in its

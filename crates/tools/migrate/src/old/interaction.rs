@@ -4,7 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{Contribution, FactId};
+use acquaint_identity::{Contribution, Day, FactId};
+use acquaint_ingest::contribution_of;
 use acquaint_profile::{
     Channel, Flags, IdentifierId, Identifiers, Interaction, Kind, MessageId, Sequence, StrandId,
     Timestamp, Trust, Value, WorkspaceId,
@@ -52,8 +53,38 @@ impl From<OldInteraction> for Interaction {
     }
 }
 
+/// The evidence of a message: its trust, whether it is an alias and from a mail, its day, its name
+/// and its birth date.
+#[derive(Deserialize)]
+pub(super) struct OldContribution(
+    acquaint_identity::Trust,
+    bool,
+    bool,
+    Day,
+    Option<String>,
+    Option<String>,
+);
+
+impl OldContribution {
+    /// Reads the person again, as it is read today. The stored name and date stand in for traits
+    /// that retention has removed.
+    pub(super) fn living(self, interaction: &Interaction) -> Contribution {
+        let Self(trust, alias, from_mail, day, name, birth_date) = self;
+        let today = contribution_of(interaction, trust);
+        Contribution {
+            trust,
+            alias,
+            from_mail,
+            day,
+            first_name: today.first_name.or(name),
+            birth_date: today.birth_date.or(birth_date),
+            identified_at: today.identified_at,
+        }
+    }
+}
+
 /// An interaction, its strand, its evidence, and the facts that revoke it.
-pub(super) type OldInteractionRow = (OldInteraction, StrandId, Contribution, BTreeSet<FactId>);
+pub(super) type OldInteractionRow = (OldInteraction, StrandId, OldContribution, BTreeSet<FactId>);
 
 #[derive(Deserialize)]
 enum OldEdit {
@@ -71,6 +102,7 @@ impl From<OldEdit> for Edit {
             OldEdit::Replace(row) => {
                 let (interaction, strand, contribution, revoked_by) = *row;
                 let interaction = interaction.into();
+                let contribution = contribution.living(&interaction);
                 let row = InteractionRow { interaction, strand, contribution, revoked_by };
                 Self::Replace(Box::new(row))
             }

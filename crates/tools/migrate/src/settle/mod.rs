@@ -91,7 +91,7 @@ async fn settle_on(
     for workspace in &workspaces {
         let group = workspace.identity_group;
         let old_graph = match copies.get(&group) {
-            Some(old) => OldGraph::of_old_algorithm(old, group, workspace.id)?,
+            Some(old) => OldGraph::of(old, group, workspace.id)?,
             None => None,
         };
         all.push(Settling { node, workspace, old_graph });
@@ -126,7 +126,7 @@ async fn settle_on(
 struct Settling<'a> {
     node: &'a Node,
     workspace: &'a Workspace,
-    /// The old graph, if another algorithm has made it.
+    /// The old graph, if the workspace had one.
     old_graph: Option<OldGraph<'a>>,
 }
 

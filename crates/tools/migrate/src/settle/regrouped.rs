@@ -1,11 +1,12 @@
-//! The profiles that identity algorithms 1 and 2 have formed differently.
+//! The profiles that an earlier release has formed differently.
 //!
 //! ```text
 //! old profile:  login A ── mailbox with an opt-out ── login B
 //! today:        login A ── mailbox                    login B, which gets a copy
 //! ```
 //!
-//! An opt-out that held for an old profile stays with each customer who was a part of it.
+//! - An opt-out that held for an old profile stays with each customer who was a part of it.
+//! - A grant that was another profile's does not lift it. The copy then follows that grant.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,8 @@ use acquaint_customer_view::ReadContext;
 use acquaint_identity::{Day, ProfileView, Scope};
 use acquaint_ingest::StoredOptOut;
 use acquaint_profile::rollup::Consent;
-use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Trust, same_purpose};
+use acquaint_profile::{IdentifierId, Interaction, ProfileId, Trust, strand_id};
+use acquaint_storage::row::InteractionRow;
 
 use super::Settling;
 use super::changes::{Change, ChangesFile, Kind};
@@ -71,11 +73,14 @@ impl Settling<'_> {
 }
 
 impl Regrouped {
-    /// None if one customer has the id of the old profile, and all its parts.
+    /// None if one customer has the id of the old profile, all its parts, and no other.
     fn of(context: &ReadContext<'_>, old: OldProfile) -> Result<Option<Self>, Error> {
         let mut parts = BTreeMap::new();
         // An identifier that others had on some days can be theirs today.
-        for own in old.parts.iter().filter(|one| one.strand.is_none() && one.days == Scope::All) {
+        let is_own = |one: &&OldPart| {
+            one.strand.is_none() && matches!(one.days, Scope::All | Scope::Strands)
+        };
+        for own in old.parts.iter().filter(is_own) {
             if !parts.values().any(|known| has(known, own)) {
                 let part = customer_of(context, own.identifier)?;
                 parts.extend(part.map(|part| (part.canonical, part)));
@@ -85,7 +90,12 @@ impl Regrouped {
         let is_same = match &parts[..] {
             // An erasure among the last log entries has removed it, or it was no customer.
             [] => true,
-            [only] => id_of(only) == old.id && old.parts.iter().all(|one| has(only, one)),
+            [only] => {
+                let identifiers = only.members.iter().map(|member| member.identifiers.len());
+                id_of(only) == old.id
+                    && identifiers.sum::<usize>() + only.strands.len() == old.parts.len()
+                    && old.parts.iter().all(|one| has(only, one))
+            }
             _ => false,
         };
         Ok((!is_same).then_some(Self { old, parts }))
@@ -100,10 +110,7 @@ impl Regrouped {
         let profiles = self.parts.iter().map(|part| consents_of(context, part));
         let profiles = profiles.collect::<Result<Vec<_>, _>>()?;
         let mut copies = Vec::new();
-        for stored in opt_outs {
-            if profiles.iter().any(|profile| has_lifted(profile, &stored)) {
-                continue;
-            }
+        for stored in &opt_outs {
             for (part, profile) in self.parts.iter().zip(&profiles) {
                 let in_force = profile.consent(&stored.purpose);
                 if in_force.is_some_and(|held| held.entry.value == Consent::Refused) {
@@ -112,34 +119,47 @@ impl Regrouped {
                 let key = ProfileKey::Profile(ProfileId(id_of(part)).to_string());
                 let customer = context.addressee(&key)?;
                 let place = customer.lasting.first().unwrap_or(&customer.identifiers);
-                copies.extend(stored.copy_for(context, place)?);
+                match stored.lifting(&profile.rollup.consents).map(|grant| grant.time).max() {
+                    Some(grant) => copies.push(stored.copy_after(grant, place)),
+                    None => copies.extend(stored.copy_for(context, place)?),
+                }
             }
         }
         Ok(copies)
     }
 
-    /// The opt-outs among the interactions of the old profile.
+    /// The opt-outs that were in force for the old profile.
     fn opt_outs(&self, context: &ReadContext<'_>) -> Result<Vec<StoredOptOut>, Error> {
         let mut opt_outs = Vec::new();
-        for OldPart { identifier, strand, days } in &self.old.parts {
-            let all = StoredOptOut::under(context, *identifier)?;
-            opt_outs.extend(all.into_iter().filter(|one| {
-                days.contains(Day(one.entry.time.day().0))
-                    && strand.is_none_or(|strand| strand == one.row.strand)
-            }));
+        for part in &self.old.parts {
+            for stored in StoredOptOut::under(context, part.identifier)? {
+                if is_in(context, &stored.row, part) && !self.has_lifted(context, &stored)? {
+                    opt_outs.push(stored);
+                }
+            }
         }
         Ok(opt_outs)
     }
+
+    /// Whether the old profile had a grant that lifted an opt-out.
+    fn has_lifted(&self, context: &ReadContext<'_>, stored: &StoredOptOut) -> Result<bool, Error> {
+        for part in &self.old.parts {
+            let grants = stored.lifting_under(context, part.identifier)?;
+            if grants.iter().any(|grant| is_in(context, grant, part)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
 }
 
-/// Whether a part has a grant that had lifted an opt-out. That of a page lifted only a page's.
-fn has_lifted(part: &Profile, stored: &StoredOptOut) -> bool {
-    part.rollup.consents.entries.iter().any(|(key, entry)| {
-        matches!(entry.value, Consent::Granted | Consent::GrantedUntil(_))
-            && entry.time > stored.entry.time
-            && same_purpose(&key.subject, &stored.purpose)
-            && (!key.public || stored.row.interaction.trust == Trust::Public)
-    })
+/// Whether a message under the identifier of an old part belonged to that part.
+fn is_in(context: &ReadContext<'_>, row: &InteractionRow, part: &OldPart) -> bool {
+    // Every strand of the first release had the id that one of a server has now.
+    let ids = row.interaction.identifiers.ids(&context.workspace.secret);
+    let strands = [row.strand, strand_id(&ids, Trust::Server, false)];
+    part.days.contains(Day(row.interaction.time.day().0))
+        && part.strand.is_none_or(|strand| strands.contains(&strand))
 }
 
 /// Whether a customer has a part of an old profile, with the same days.

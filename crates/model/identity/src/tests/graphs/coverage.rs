@@ -151,7 +151,7 @@ impl<'a> Rows<'a> {
         for (vertex, row) in &self.vertices {
             let expected = match &row.placement {
                 Placement::Profile { root } => Some(root),
-                Placement::Owned { .. } => None,
+                Placement::Owned { .. } => row.is_lent().then_some(vertex),
                 Placement::ByDay { .. } | Placement::Unowned { .. } => Some(vertex),
             };
             ensure(of.get(vertex) == expected, || {
@@ -209,7 +209,7 @@ impl<'a> Rows<'a> {
                 let makes = |row: &VertexRow| matches!(row.placement, Placement::Profile { .. });
                 let is_person = self.vertices.get(&holder).is_some_and(|row| makes(row));
                 let is_shared =
-                    |row: &&VertexRow| matches!(row.placement, Placement::Unowned { .. });
+                    |row: &&VertexRow| row.is_lent() || row.placement.holder(holder).is_none();
                 let is_shared_contact = self.vertices.get(&holder).is_some_and(is_shared)
                     && evidence.identifiers.iter().any(|one| vertex_of(one) == holder);
                 ensure(holder == anchor || is_person || is_shared_contact, || {

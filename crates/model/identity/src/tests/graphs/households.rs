@@ -13,14 +13,27 @@ use crate::tests::{
 };
 use crate::{Evidence, KeyId, RowValue, Trust};
 
-const NAMES: [&str; 6] = ["anna|holt", "ben|holt", "natalie", "cleo", "anan|holt", "natlaie"];
+const NAMES: [&str; 9] = [
+    "anna|holt",
+    "ben|holt",
+    "natalie",
+    "cleo",
+    "anan|holt",
+    "natlaie",
+    "anna|berger",
+    "|holt",
+    "|berger",
+];
 
 fn evidence(random: &mut Random, usual: Trust) -> Evidence {
     let person = random.below(4);
     let mut identifiers = Vec::new();
     identifiers.extend((!random.one_in(3)).then(|| format!("u{}", random.below(4) / 3)));
-    identifiers.extend(random.one_in(2).then(|| format!("e{person}")));
+    identifiers.extend(
+        random.one_in(2).then(|| format!("e{}", if random.one_in(4) { 0 } else { person })),
+    );
     identifiers.extend(random.one_in(3).then(|| format!("p{}", person % 3)));
+    identifiers.extend(random.one_in(6).then(|| format!("l{}", person % 2)));
     if identifiers.is_empty() || !random.one_in(3) {
         identifiers.push(format!("a{}", random.below(6)));
     }
@@ -34,6 +47,7 @@ fn evidence(random: &mut Random, usual: Trust) -> Evidence {
         evidence.birth_dates.insert(format!("198{person}-02-03"), evidence.days.clone());
     }
     let name = NAMES[if random.one_in(3) { random.below(NAMES.len()) } else { person }];
+    let evidence = random.identified(evidence);
     if random.one_in(2) { named(name, evidence) } else { evidence }
 }
 

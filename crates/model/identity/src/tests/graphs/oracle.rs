@@ -306,7 +306,7 @@ impl<'a> Oracle<'a> {
     }
 
     fn is_foreign(&self, person: KeyId, asset: KeyId) -> bool {
-        self.vertices[&person].is_foreign_to_staff(asset)
+        self.vertices[&person].is_foreign_to_login(asset)
     }
 
     fn root(&self, vertex: KeyId) -> Option<KeyId> {
@@ -382,6 +382,11 @@ impl<'a> Oracle<'a> {
         judged
     }
 
+    /// Whether an asset was seen with a person, or with a phone or card of theirs.
+    fn leads(&self, asset: KeyId, person: KeyId) -> bool {
+        self.near(asset).any(|one| self.vertices[&one].placement.holder(one) == Some(person))
+    }
+
     fn every_refusal_is_recorded(&self) -> Result<(), String> {
         let mut expected: BTreeSet<Pair> = BTreeSet::new();
         for (a, b) in self.judged() {
@@ -392,7 +397,9 @@ impl<'a> Oracle<'a> {
         let found: BTreeSet<Pair> = self.candidates.keys().copied().collect();
         // Refused owners depend on names. They need a link here, and a true reason below.
         let is_owner = |(a, b): &&Pair| self.is_person(*a) != self.is_person(*b);
-        expected.extend(found.iter().filter(is_owner).filter(|(a, b)| self.near[a].contains(b)));
+        expected.extend(
+            found.iter().filter(is_owner).filter(|(a, b)| self.leads(*a, *b) || self.leads(*b, *a)),
+        );
         if expected == found {
             return Ok(());
         }
@@ -429,7 +436,9 @@ impl<'a> Oracle<'a> {
         };
         match reason {
             Reason::Exclusive(rank) => count(of_a, *rank) > 0 && count(of_b, *rank) > 0,
-            Reason::FirstNames(one, other) | Reason::BirthDates(one, other) => {
+            Reason::FirstNames(one, other)
+            | Reason::LastNames(one, other)
+            | Reason::BirthDates(one, other) => {
                 one != other
                     && (says(of_a, one) && says(of_b, other)
                         || says(of_a, other) && says(of_b, one))
@@ -439,6 +448,9 @@ impl<'a> Oracle<'a> {
                     || [a, b].iter().any(|end| self.rules.is_crowd(self.vertices[end]))
             }
             Reason::ForAnother => self.is_foreign(a, b) || self.is_foreign(b, a),
+            Reason::Replaced => [(of_a, of_b), (of_b, of_a)].iter().any(|(logins, mailboxes)| {
+                logins.iter().any(|login| !self.vertices[login].replaced.is_disjoint(mailboxes))
+            }),
             Reason::Staff => classes.iter().any(|c| matches!(c, Class::Staff { .. })),
             Reason::Dominated(login) => classes.iter().any(|class| match class {
                 Class::Dominated { by } => by == login,

@@ -1,7 +1,7 @@
 //! Random scripts from a seed, with few identifiers and low caps, so that everything collides.
 
 use crate::tests::graphs::script::{Change, Script};
-use crate::tests::{fact, identifier, mailed, seen, trusted, vertex};
+use crate::tests::{fact, identified, identifier, mailed, seen, trusted, vertex};
 use crate::{Evidence, Fact, KeyPattern, Source, Statement, Trust};
 
 /// The pattern that blocks one browser of the pool.
@@ -82,14 +82,24 @@ impl Random {
         evidence.alias = self.one_in(8);
         let days = &evidence.days;
         if self.one_in(3) {
-            let name = ["anna", "ben", "cleo"][self.below(3)];
+            let name = ["anna", "ben", "cleo", "anna|holt", "anna|berger", "|holt"][self.below(6)];
             evidence.first_names.insert(name.to_owned(), days.clone());
         }
         if self.one_in(8) {
             let date = ["1980-01-01", "1990-02-02"][self.below(2)];
             evidence.birth_dates.insert(date.to_owned(), days.clone());
         }
-        evidence
+        self.identified(evidence)
+    }
+
+    /// The evidence, sometimes with the time at which it gave a login its address.
+    pub(crate) fn identified(&mut self, evidence: Evidence) -> Evidence {
+        let has = |rank| evidence.identifiers.iter().any(|one| one.rank.0 == rank);
+        if has(0) && has(1) && !self.one_in(3) {
+            identified(self.between(0, 4), evidence)
+        } else {
+            evidence
+        }
     }
 
     pub(crate) fn fact(&mut self, number: u8) -> Fact {

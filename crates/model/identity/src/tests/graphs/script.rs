@@ -5,6 +5,7 @@
 //! see u1 d1 @1,2 anna       a strand on two days with a first name; also a birth date
 //!                           (`1980-01-01`), a source (`shop`), a trust class (`server`,
 //!                           `verified`), an alias message (`alias`), a link in a mail (`mail`)
+//! see u1 e1 @1 +5           the login was given the address at this minute of the last day
 //! and u2 d1 @3              more evidence in the same command
 //! forget u1 d1 shop         a retraction of the evidence of the strand
 //! fact 7 at 3 must u1 e2    also never, block, split, revoke; the number is the id, then the time
@@ -17,7 +18,7 @@
 use std::fmt::{self, Display, Write};
 
 use crate::tests::graphs::random::blocked_pattern;
-use crate::tests::{fact, identifier, mailed, rules, seen, trusted};
+use crate::tests::{fact, identified, identifier, mailed, rules, seen, trusted};
 use crate::{Evidence, Fact, Rules, Source, Statement, Trust};
 
 const LETTERS: &str = "uespldga";
@@ -135,6 +136,7 @@ fn strand(words: &[&str]) -> Evidence {
             "server" => evidence = trusted(Trust::Server, evidence),
             "mail" => evidence = mailed(evidence),
             "alias" => evidence.alias = true,
+            word if word.starts_with('+') => evidence = identified(word.parse().unwrap(), evidence),
             word => match word.strip_prefix('@') {
                 Some(days) => {
                     let days = days.split(',').map(|day| crate::Day(day.parse().unwrap()));
@@ -184,6 +186,9 @@ fn text(evidence: &Evidence) -> String {
     }
     let days: Vec<String> = evidence.days.iter().map(|day| day.0.to_string()).collect();
     write!(text, "@{}", days.join(",")).unwrap();
+    if let Some(at) = evidence.identified_at {
+        write!(text, " +{}", at.1).unwrap();
+    }
     let values = evidence.first_names.keys().chain(evidence.birth_dates.keys());
     for value in values {
         write!(text, " {value}").unwrap();
