@@ -54,7 +54,7 @@ pub use consent_purposes::{
 pub use consent_sum::{ConsentSum, Place};
 pub use digest::{IdentifierId, KeyId, StrandId, strand_id};
 pub use error::Error;
-pub use identifier::{
+pub use identifier::{ascii_digits, 
     CustomNamespace, Form, Identifier, Identifiers, MatchingKey, Namespace, NamespaceSpec,
     Namespaces, ProfileId, Strength,
 };

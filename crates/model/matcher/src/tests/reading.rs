@@ -11,11 +11,16 @@ fn spellings_give_one_record() {
     let values = |form| Field::ALL.map(|field| record(form).get(field).to_owned());
     for forms in [
         &[
+            "phone=0170 1234567;dob=1984-05-06;zip=10115",
+            "phone=٠١٧٠ ١٢٣٤٥٦٧;dob=۱۹۸۴/۰۵/۰۶;zip=१०११५",
+            "phone=０１７０－１２３４５６７;dob=১৯৮৪ - ০৫ - ০৬;zip=๑๐๑ ๑๕",
+        ][..],
+        &[
             "name=Dr. Anna Müller",
             "Vorname=ANNA;Name=Mueller",
             "full_name=Müller, Anna",
             "prénom=Anna;nom=Muller",
-        ][..],
+        ],
         &[
             "name=Robert Holt Jr.",
             "name=Holt Jr., Robert",

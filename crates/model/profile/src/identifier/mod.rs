@@ -1,6 +1,7 @@
 //! Identifiers: the names by which messages refer to a person.
 
 mod canonical;
+mod digits;
 mod email;
 mod identifiers;
 mod matching_key;
@@ -15,6 +16,7 @@ use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 
+pub use digits::ascii_digits;
 pub use identifiers::Identifiers;
 pub use matching_key::MatchingKey;
 pub use namespace::{Form, Namespace, NamespaceSpec, Strength};

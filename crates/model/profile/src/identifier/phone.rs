@@ -5,7 +5,7 @@ use phonenumber::{Mode, Type, metadata::DATABASE};
 use super::canonical::is_invisible;
 use super::email::strip_scheme;
 use super::quoting::{unquoted, whole_number};
-use crate::Region;
+use crate::{Region, ascii_digits};
 
 /// Schemes and links that programs write before a number.
 const SCHEMES: [&str; 11] = [
@@ -40,7 +40,10 @@ const EXTENSIONS: [&str; 12] = [
     "доб",
 ];
 /// Marks that separate the numbers of a list.
-const SEPARATORS: [&str; 9] = ["/", ",", ";", "|", "&", "\n", " or ", " oder ", " und "];
+const SEPARATORS: [&str; 13] = [
+    "/", ",", ";", "|", "&", "\n", " or ", " oder ", " und ", "\u{60c}", "\u{3001}", "\u{ff0c}",
+    "\u{ff0f}",
+];
 /// The digits of a complete number, at least. Shorter parts belong to the number before them.
 const COMPLETE_DIGITS_MIN: usize = 7;
 
@@ -50,7 +53,8 @@ pub(super) fn canonical(text: &str) -> Option<String> {
     const DIGITS_MAX: usize = 32;
     /// Fifteen digits, an international prefix and a trunk zero. More are two numbers.
     const FORMATTED_DIGITS_MAX: usize = 19;
-    let mut written = unquoted(text);
+    let text = ascii_digits(text);
+    let mut written = unquoted(&text);
     written = unquoted(without_label(strip_scheme(written, &SCHEMES)));
     written = written.trim_matches([' ', ',', ';']);
     for end in WHATSAPP_ENDS {
@@ -63,10 +67,8 @@ pub(super) fn canonical(text: &str) -> Option<String> {
     }
     let mut number = String::new();
     for c in written.chars() {
-        if let Some(digit) = decimal_digit(c) {
-            number.push(digit);
-        } else if matches!(c, '+' | '\u{ff0b}') && number.is_empty() {
-            number.push('+');
+        if c.is_ascii_digit() || c == '+' && number.is_empty() {
+            number.push(c);
         } else if !is_punctuation(c) {
             return None;
         }
@@ -131,28 +133,19 @@ pub(super) fn split(text: &str) -> Vec<&str> {
 }
 
 fn digits(text: &str) -> usize {
-    text.chars().filter(|c| decimal_digit(*c).is_some()).count()
-}
-
-/// The ASCII digit for a digit in one of the scripts used for phone numbers: ASCII, full-width,
-/// Arabic, Persian, Devanagari.
-fn decimal_digit(c: char) -> Option<char> {
-    let zeros = ['0', '\u{ff10}', '\u{0660}', '\u{06f0}', '\u{0966}'];
-    zeros.iter().find_map(|zero| {
-        let digit = u32::from(c).checked_sub(u32::from(*zero))?;
-        char::from_digit(digit, 10)
-    })
+    ascii_digits(text).bytes().filter(u8::is_ascii_digit).count()
 }
 
 /// Whether a character is phone punctuation: white space, dashes, brackets, dots, slashes, or one
-/// of the invisible marks that address books add around numbers.
+/// of the invisible marks that address books add around numbers. Japanese keyboards write their long
+/// vowel mark for a dash.
 fn is_punctuation(c: char) -> bool {
     c.is_whitespace()
         || is_invisible(c)
         || matches!(
             c,
             '-' | '.' | '(' | ')' | '[' | ']' | '/' | '\u{00ad}' | '\u{00b7}' | '\u{2010}'
-                ..='\u{2015}' | '\u{2212}'
+                ..='\u{2015}' | '\u{2212}' | '\u{200c}' | '\u{30fc}' | '\u{ff70}'
         )
 }
 

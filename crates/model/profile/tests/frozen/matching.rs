@@ -141,6 +141,55 @@ fn spellings_of_an_id_share_its_key() {
     }
 }
 
+/// The text with the digits of the script that has this zero.
+fn in_script(text: &str, zero: char) -> String {
+    let digit = |one: char| char::from_u32(u32::from(zero) + one.to_digit(10)?);
+    text.chars().map(|one| digit(one).unwrap_or(one)).collect()
+}
+
+#[test]
+fn a_number_has_one_key_in_the_digits_of_every_script() {
+    for zero in "0٠۰०০੦૦௦౦೦൦๐໐༠၀០０𝟎𞥐".chars() {
+        for (namespace, raw, expected) in [
+            ("phone", "+1 (205) 522-8041 ext. 96", "+12055228041"),
+            ("loyalty_id", "L 47 110 8", "l471108"),
+            ("loyalty_id", "6011-0009-9013-9424", "6011000990139424"),
+            ("loyalty_id", "6011\u{a0}0009 9013", "601100099013"),
+            ("user_id", "12 345 678", "12345678"),
+            ("anonymous_id", "4711", "4711"),
+        ] {
+            let raw = in_script(raw, zero);
+            assert_eq!(key(namespace, &raw, "US"), expected, "{raw}");
+        }
+    }
+    assert_eq!(key("phone", "（０９０）１２３４ー５６７８", "JP"), "+819012345678");
+    assert_eq!(key("loyalty_id", "Ｌ－４７１１", "US"), "l-4711");
+}
+
+#[test]
+fn other_numbers_keep_their_keys_and_all_keep_their_canonical_forms() {
+    for (namespace, raw) in [
+        ("user_id", "1 23"),
+        ("user_id", "12-345"),
+        ("user_id", "u ٤٢"),
+        ("user_id", "4²"),
+        ("loyalty_id", "123-45"),
+        ("social", "علي١"),
+    ] {
+        assert_eq!(key(namespace, raw, "US"), raw);
+    }
+    // Stored messages stay under their identifiers.
+    assert_eq!(parse("loyalty_id", "٤٧١١ ٠٨١٥").unwrap().value, "٤٧١١ ٠٨١٥");
+}
+
+#[test]
+fn only_numerals_and_full_width_forms_become_ascii() {
+    for one in ('\u{80}'..=char::MAX).filter(|one| !('！'..='～').contains(one)) {
+        let text = one.to_string();
+        assert!(one.is_numeric() || acquaint_profile::ascii_digits(&text) == text, "{one:?}");
+    }
+}
+
 #[test]
 fn a_login_that_is_an_address_matches_in_any_case() {
     for (raw, expected) in [

@@ -14,10 +14,15 @@ use std::collections::BTreeMap;
 use acquaint_identity::{Contribution, Day, Moment, NameFields, NameRules, PersonName, Trust};
 use acquaint_profile::{
     FIRST_NAME_TRAITS, FULL_NAME_TRAITS, Interaction, Kind, LAST_NAME_TRAITS, MessageId, Value,
+    ascii_digits,
 };
 
 /// Traits with a birth date.
 const BIRTH_DATE_TRAITS: [&str; 4] = ["birthday", "birthDate", "birth_date", "dateOfBirth"];
+
+/// The years of a birth. Others are of another calendar, such as the Persian or the Thai one, and
+/// would contradict the same day in this one.
+const BIRTH_YEARS: std::ops::Range<i16> = 1800..2200;
 
 /// The member of the context by which a sender says that nobody has checked the identifiers.
 const TYPED: &str = "typedByVisitor";
@@ -86,10 +91,15 @@ fn person_name(traits: &[&Traits]) -> Option<PersonName> {
     })
 }
 
-/// `YYYY-MM-DD`, from a date or a time. An invalid date and a default one are ignored.
+/// `YYYY-MM-DD`, from a date or a time that begins with the year, in any digits and with any marks
+/// between its numbers. An invalid date and a default one are ignored.
 fn birth_date(traits: &[&Traits]) -> Option<String> {
-    let given = text(traits, &BIRTH_DATE_TRAITS)?;
-    let date: jiff::civil::Date = given.get(..10)?.parse().ok()?;
+    let given = ascii_digits(text(traits, &BIRTH_DATE_TRAITS)?);
+    let mut numbers = given.split(|one: char| !one.is_ascii_digit()).filter(|run| !run.is_empty());
+    let year = numbers.next()?.parse().ok().filter(|year| BIRTH_YEARS.contains(year))?;
+    let month = numbers.next()?.parse().ok()?;
+    let day = numbers.next()?.parse().ok()?;
+    let date = jiff::civil::Date::new(year, month, day).ok()?;
     Some(date.to_string()).filter(|date| NameRules::standard().is_birth_date(date))
 }
 
@@ -117,6 +127,10 @@ mod tests {
             (json!({"name": "Holt, Mary", "birthday": "1900-01-01"}), Some("mary|holt"), None),
             (json!({"first_name": "Guest", "birthday": "6.5.1984"}), None, None),
             (json!({"lastName": "Holt"}), Some("|holt"), None),
+            (json!({"birthday": "١٩٨٤-٠٥-٠٦"}), None, Some("1984-05-06")),
+            (json!({"birthday": "１９８４年５月６日"}), None, Some("1984-05-06")),
+            (json!({"birthday": "१९८४ / ०५ / ०६"}), None, Some("1984-05-06")),
+            (json!({"birthday": "۱۳۶۳/۰۲/۱۶"}), None, None),
             (json!({"name": "Hale Tools Ltd"}), None, None),
         ] {
             let traits = Value::map_from_json("traits", traits).unwrap();

@@ -49,6 +49,7 @@ pub(crate) fn reference_words(text: &str) -> Vec<Word> {
     }
     let mut word = Word { start: 0, end: text.len(), forms: Vec::new() };
     word.add_form(compact(text));
+    let text = acquaint_profile::ascii_digits(text);
     let parts = text.split(|letter: char| !letter.is_ascii_alphanumeric());
     let last = parts.rev().find(|part| part.contains(char::is_numeric));
     // Of equally long numbers this is the last, since a year comes first.

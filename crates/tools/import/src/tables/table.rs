@@ -288,6 +288,7 @@ pub(crate) fn is_address(cell: &str) -> bool {
 
 fn has_calling_code(cell: &str) -> bool {
     const DIGITS_MIN: usize = 8;
+    let cell = acquaint_profile::ascii_digits(cell);
     cell.starts_with('+') && cell.bytes().filter(u8::is_ascii_digit).count() >= DIGITS_MIN
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use acquaint_profile::{Identifier, Namespaces};
+use acquaint_profile::{Identifier, Namespaces, ascii_digits};
 
 pub(crate) static NAMESPACES: LazyLock<Namespaces> = LazyLock::new(Namespaces::builtin);
 
@@ -80,7 +80,9 @@ pub(crate) fn identifiers(namespace: &str, text: &str) -> Vec<String> {
     let Some((_, spec)) = NAMESPACES.get(namespace) else { return parts };
     let is_whole = |part: &String| match namespace {
         "email" => part.contains('@'),
-        "phone" => part.bytes().filter(u8::is_ascii_digit).count() >= PHONE_DIGITS_MIN,
+        "phone" => {
+            ascii_digits(part).bytes().filter(u8::is_ascii_digit).count() >= PHONE_DIGITS_MIN
+        }
         _ => true,
     };
     if !text.contains(COLONS) && !parts.iter().all(is_whole) {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::LazyLock;
 
-use acquaint_profile::{Identifier, NamespaceSpec, Region};
+use acquaint_profile::{Identifier, NamespaceSpec, Region, ascii_digits};
 
 use super::cells::{NAMESPACES, whole};
 
@@ -29,7 +29,8 @@ pub(crate) enum Country {
 impl Country {
     /// Reads `+44`, `0044`, `44`, `44.0`, `GB`, `GBR` or `United Kingdom`.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let text = whole(text);
+        let text = ascii_digits(text);
+        let text = whole(&text);
         let code = text.strip_prefix('+').or(text.strip_prefix("00")).unwrap_or(text);
         if matches!(code.as_bytes(), [b'1'..=b'9', rest @ ..]
             if rest.len() < 3 && rest.iter().all(u8::is_ascii_digit))

@@ -74,7 +74,7 @@ impl Column {
 fn is_id(value: &str) -> bool {
     let value = whole(value);
     value.len() <= ID_BYTES_MAX
-        && value.contains(|one: char| one.is_ascii_digit())
+        && acquaint_profile::ascii_digits(value).contains(|one: char| one.is_ascii_digit())
         && value.chars().all(|one| one.is_alphanumeric() || "-_#/".contains(one))
         && !value.starts_with('-')
 }

@@ -107,6 +107,7 @@ impl<'a> Planner<'a> {
 }
 
 fn is_phone(value: &str) -> bool {
+    let value = acquaint_profile::ascii_digits(value);
     let Some(rest) = value.strip_prefix('+') else { return false };
     PHONE_DIGITS.contains(&rest.bytes().filter(u8::is_ascii_digit).count())
         && rest.chars().all(|one| one.is_ascii_digit() || " -()/".contains(one))
