@@ -121,7 +121,7 @@ pub enum Note {
     PlaceholderDropped,
     /// `context.identityHash` does not prove the `userId`. The message counts as public.
     IdentityUnverified,
-    /// The message is an alias from an id to itself, which has no effect.
+    /// The message is an alias that joins nothing. Unless its two ids are equal, `detail` says why.
     NoOp,
     /// A trait, preference, consent or order of the message has no effect, because the statement of
     /// a server takes precedence, or because the statements of the source are revoked.

@@ -54,9 +54,9 @@ pub use consent_purposes::{
 pub use consent_sum::{ConsentSum, Place};
 pub use digest::{IdentifierId, KeyId, StrandId, strand_id};
 pub use error::Error;
-pub use identifier::{ascii_digits, 
+pub use identifier::{
     CustomNamespace, Form, Identifier, Identifiers, MatchingKey, Namespace, NamespaceSpec,
-    Namespaces, ProfileId, Strength,
+    Namespaces, ProfileId, Strength, ascii_digits,
 };
 pub use identity_secret::IdentitySecret;
 pub use interaction::{

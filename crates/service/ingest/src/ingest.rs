@@ -20,6 +20,7 @@ use acquaint_usage::{Usage, source_counts};
 use futures::future::{BoxFuture, try_join_all};
 
 use crate::admission::{Admission, Permit};
+use crate::aliases::Alias;
 use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 use crate::batcher::gather::Gather;
 use crate::corrections::TableRow;
@@ -56,6 +57,8 @@ pub(crate) struct NormalizedRequest {
     pub(crate) addresses: Vec<IdentifierId>,
     /// The messages that count only if an erased person has returned.
     pub(crate) undated: Undated,
+    /// The aliases, whose verdicts say if they join nothing.
+    pub(crate) aliases: Vec<Alias>,
     /// The rows of an import that an earlier export of their table can contradict.
     pub(crate) table_rows: Vec<TableRow>,
 }
@@ -231,7 +234,7 @@ impl Ingest {
         permit: &mut Permit<'_>,
         options: &IngestOptions,
     ) -> Result<(Report, Vec<AddressLink>), Error> {
-        let NormalizedRequest { entries, mut verdicts, mut links, .. } = request;
+        let NormalizedRequest { entries, mut verdicts, mut links, aliases, .. } = request;
         let workspace = normalizer.workspace;
         let deadline = tokio::time::Instant::now() + self.local.wait_max();
         permit.confirm(caller, &entries, options.ack).await?;
@@ -260,6 +263,9 @@ impl Ingest {
             }
         }
         links.retain(|link| link.is_news(&known));
+        if !aliases.is_empty() {
+            Box::pin(self.note_aliases(caller, aliases, options.ack, &mut verdicts)).await;
+        }
         // Nobody has sent the copies of an opt-out.
         let is_copy = |id: &String| id.starts_with(MessageId::COPY);
         let sent = || verdicts.iter().filter(|one| !one.message_id.as_ref().is_some_and(is_copy));
@@ -425,6 +431,7 @@ fn normalize(
     let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
     let is_in_run = normalizer.import_run.is_some();
     let row = is_in_run.then(|| TableRow::candidate(&mut message)).flatten();
+    let alias = Alias::of(&normalizer.workspace.namespaces, index, &message);
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {
@@ -451,6 +458,7 @@ fn normalize(
             }
             let row = row.and_then(|row| TableRow::of(index, row, &normalized.message));
             request.table_rows.extend(row);
+            request.aliases.extend(alias);
             entries.push(index, normalized.message);
             verdict
         }

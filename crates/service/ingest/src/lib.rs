@@ -18,6 +18,7 @@
 
 mod accepted;
 mod admission;
+mod aliases;
 mod annotations;
 mod batcher;
 mod corrections;

@@ -16,6 +16,9 @@
 //!   the mail can be forwarded, or opened in the browser of another person.
 //! - If evidence has no authority to link its anchor to another person or number, that value says
 //!   nothing about the rest of the evidence. Its browser belongs to the anchor alone.
+//! - An alias does not say whether its previous id is a login or a browser, so it has the value as
+//!   both. That browser is a *guess*: it gains no trust, and the alias links it only if a server has
+//!   sent it in another message. Otherwise a former login would be a proved cookie for everybody.
 //! - The result depends on the set of evidence, not on its order. If the trust of a vertex changes,
 //!   its less trusted evidence is counted again.
 
@@ -40,6 +43,31 @@ pub(crate) struct Authority {
     is_verified: bool,
     /// By index of the vertex: whether it is a device or browser in which a mail was opened.
     opened_mail: Flags,
+    /// The guessed browsers with their logins, as indexes of vertices.
+    guesses: Vec<(usize, usize)>,
+}
+
+/// The browsers of an alias that have the value of one of its logins, each with this login. Both
+/// are indexes of vertices.
+pub(crate) fn guesses<E>(
+    graph: &Graph<'_, E>,
+    evidence: &Evidence,
+    vertices: &[End],
+) -> Vec<(usize, usize)> {
+    let (rules, mut found) = (graph.rules, Vec::new());
+    if !evidence.alias {
+        return found;
+    }
+    let index = |one| vertices.iter().position(|(vertex, _)| *vertex == graph.key_of(one).vertex);
+    for browser in evidence.identifiers.iter().filter(|one| rules.is_browser(one.rank)) {
+        // The canonical form of a browser has a UUID in lower case.
+        let login = evidence.identifiers.iter().find(|one| {
+            rules.namespace(one.rank).exclusive
+                && one.canonical.eq_ignore_ascii_case(&browser.canonical)
+        });
+        found.extend(login.and_then(|login| index(browser).zip(index(login))));
+    }
+    found
 }
 
 impl Authority {
@@ -49,6 +77,7 @@ impl Authority {
         evidence: &Evidence,
         vertices: &[End],
         describes: Flags,
+        guesses: Vec<(usize, usize)>,
     ) -> Self {
         let rules = graph.rules;
         let anchor = graph.anchor_of(evidence);
@@ -66,7 +95,7 @@ impl Authority {
         let opened_mail =
             vertices.iter().map(|(_, rank)| evidence.from_mail && rules.is_device(*rank));
         let opened_mail = opened_mail.collect();
-        Self { describes, claimed, anchor, is_verified, opened_mail }
+        Self { describes, claimed, anchor, is_verified, opened_mail, guesses }
     }
 
     /// The authority that the evidence has now.
@@ -81,7 +110,12 @@ impl Authority {
         for (vertex, _) in vertices {
             describes.push(is_stated || describes_now(graph, *vertex, evidence)?);
         }
-        Ok(Self::new(graph, evidence, vertices, describes))
+        let guesses = guesses(graph, evidence, vertices);
+        for &(browser, _) in guesses.iter().filter(|_| is_stated) {
+            let row = graph.vertex(vertices[browser].0)?;
+            describes[browser] = row.is_some_and(|row| row.trust() == Trust::Server);
+        }
+        Ok(Self::new(graph, evidence, vertices, describes, guesses))
     }
 
     /// The authority with which the evidence was counted. Without an open review of its vertices it
@@ -92,14 +126,15 @@ impl Authority {
         vertices: &[End],
         is_reviewed: bool,
     ) -> Result<Self, E> {
-        if evidence.trust == Trust::Server || is_reviewed {
+        let guesses = guesses(graph, evidence, vertices);
+        if evidence.trust == Trust::Server && guesses.is_empty() || is_reviewed {
             return Self::now(graph, evidence, vertices);
         }
         let mut describes = Flags::new();
         for (vertex, _) in vertices {
             describes.push(!graph.is_claim(&evidence.index_key(*vertex))?);
         }
-        Ok(Self::new(graph, evidence, vertices, describes))
+        Ok(Self::new(graph, evidence, vertices, describes, guesses))
     }
 
     /// Whether the evidence describes the vertex with this index.
@@ -110,6 +145,10 @@ impl Authority {
     /// The bond between the vertices with these indexes, if the evidence says anything about them.
     pub(crate) fn relation(&self, a: usize, b: usize) -> Option<Bonds> {
         if a != self.anchor && b != self.anchor && (self.claimed[a] || self.claimed[b]) {
+            return None;
+        }
+        // The value is either a login or a browser, so the browser is not that login's.
+        if self.guesses.contains(&(a, b)) || self.guesses.contains(&(b, a)) {
             return None;
         }
         Some(if !(self.describes[a] && self.describes[b]) {

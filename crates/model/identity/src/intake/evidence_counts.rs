@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::intake::authority::Authority;
+use crate::intake::authority::{Authority, guesses};
 use crate::intake::bonds::{Counted, replace_bonds};
 use crate::intake::day_changes::DayChanges;
 use crate::intake::logins;
@@ -16,6 +16,7 @@ use crate::model::{
     Day, Evidence, EvidenceIdentifier, KeyId, RowKey, RowPrefix, RowValue, SortedMap, Stage,
     TraitKind, TraitRow, Trust, ValueId, VertexRow,
 };
+use crate::ownership::kept_browsers;
 use crate::people::proxy;
 use crate::store::bonds::End;
 use crate::store::graph::Graph;
@@ -34,8 +35,9 @@ pub(crate) fn replace_evidence<E>(
     let Some(any) = new.or(old) else {
         return Ok(());
     };
+    // Both decide which vertices gain trust from the evidence.
     if let (Some(old), Some(new)) = (old, new)
-        && old.trust != new.trust
+        && (old.trust, old.alias) != (new.trust, new.alias)
     {
         replace_evidence(graph, Some(old), None, work)?;
         return replace_evidence(graph, None, Some(new), work);
@@ -56,8 +58,12 @@ pub(crate) fn replace_evidence<E>(
     };
     let appeared = i32::from(new.is_some()) - i32::from(old.is_some());
     if appeared != 0 {
-        for vertex in &vertices {
-            change_trust(graph, *vertex, any, appeared, work)?;
+        kept_browsers::count_anchor(graph, any, appeared, work)?;
+        let guesses = guesses(graph, any, &vertices);
+        for (at, vertex) in vertices.iter().enumerate() {
+            if guesses.iter().all(|(browser, _)| *browser != at) {
+                change_trust(graph, *vertex, any, appeared, work)?;
+            }
         }
     }
     let after = match new {
@@ -261,7 +267,7 @@ pub(crate) fn review<E>(
     after: Option<RowKey>,
     work: &mut Worklist,
 ) -> Result<Option<RowKey>, E> {
-    let Some(trust) = graph.vertex(vertex)?.map(|row| row.trust()) else {
+    let Some((trust, rank)) = graph.vertex(vertex)?.map(|row| (row.trust(), row.rank)) else {
         return Ok(None);
     };
     let rows = graph.scan(&RowPrefix::VertexEvidence(vertex), after.as_ref(), REVIEWED_MAX)?;
@@ -270,13 +276,17 @@ pub(crate) fn review<E>(
         let RowKey::VertexEvidence { trust: of_evidence, strand, source, .. } = key else {
             continue;
         };
-        // Evidence of servers has authority over everything, and comes last.
-        if of_evidence == Trust::Server {
+        // Evidence of servers comes last, and has authority over all but a guessed browser.
+        if of_evidence == Trust::Server && !graph.rules.is_browser(rank) {
             last = None;
             break;
         }
         let is_claim = matches!(value, RowValue::Claimed);
-        if is_claim != (of_evidence < trust)
+        let lacks_authority = match of_evidence {
+            Trust::Server => trust < Trust::Server,
+            _ => of_evidence < trust,
+        };
+        if is_claim != lacks_authority
             && let Some(evidence) = graph.evidence(&RowKey::Evidence { strand, source })?
         {
             recount(graph, &evidence, work)?;

@@ -132,8 +132,12 @@ impl Rules {
 
     /// The number of browsers that a person keeps of too many. Other pairs of ranks have none.
     pub(crate) fn kept_max(&self, from: Rank, to: Rank) -> Option<u32> {
-        let keeps = self.reports_cap(from, to) && self.namespace(to).layer >= BROWSER_LAYER;
-        keeps.then(|| self.neighbours_max(from, to))
+        (self.names_people(from) && self.is_browser(to)).then(|| self.neighbours_max(from, to))
+    }
+
+    /// Whether values of the namespace are browsers.
+    pub(crate) fn is_browser(&self, rank: Rank) -> bool {
+        self.is_device(rank) && self.namespace(rank).layer >= BROWSER_LAYER
     }
 
     /// Whether a profile says so if this cap is exceeded: that of a person's devices or browsers.

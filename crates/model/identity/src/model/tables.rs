@@ -29,6 +29,8 @@ pub struct VertexRow {
     /// The number of references to its identifiers, from evidence and facts. At zero the vertex is
     /// removed.
     pub references: u32,
+    /// Of a browser: the numbers of evidence rows whose anchor it is, from servers and from others.
+    pub anchors: [u32; 2],
     /// The number of evidence rows from verified messages that contain it.
     pub verified: u32,
     /// The number of evidence rows from servers that contain it.
@@ -42,6 +44,9 @@ pub struct VertexRow {
     /// The number of distinct devices per namespace in which mails to it were opened, or of the
     /// receivers of such mails.
     pub mails: SortedMap<Rank, u32>,
+    /// Of a person: the numbers of its browsers with messages of their own, for its links, its mails
+    /// and its claims. Each pair counts those with a message from a server, and the others.
+    pub used_browsers: [[u32; 2]; 3],
     /// The number of distinct names and birth dates.
     pub traits: u32,
     /// The number of refused links.
@@ -93,12 +98,14 @@ impl VertexRow {
             rank: identifier.rank,
             canonical: identifier.id,
             references: 0,
+            anchors: [0; 2],
             verified: 0,
             stated: 0,
             neighbours: SortedMap::new(),
             recurring: SortedMap::new(),
             claims: SortedMap::new(),
             mails: SortedMap::new(),
+            used_browsers: [[0; 2]; 3],
             traits: 0,
             candidates: 0,
             blocked_by_rule,

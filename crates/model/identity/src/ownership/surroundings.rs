@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::model::{
     Class, Description, KeyId, LinkRow, Placement, Rank, Reason, RowValue, Rules, Trust, VertexRow,
 };
-use crate::ownership::kept_browsers::is_left_out;
+use crate::ownership::kept_browsers::{self, Kept};
 use crate::ownership::membership::has_no_owner;
 use crate::ownership::refused_owners::{self, Lead, Refusals};
 use crate::people::traits::{names_and_dates, people, typed};
@@ -21,6 +21,8 @@ pub(super) struct Leader {
     pub(super) neighbour: KeyId,
     /// The bond between the asset and this neighbour.
     pub(super) link: Arc<LinkRow>,
+    /// The weight of the bond, if the neighbour has too many browsers.
+    kept: Kept,
 }
 
 impl Leader {
@@ -39,6 +41,8 @@ pub(super) enum Credibility {
     Stated,
     /// They saw a mail to the person opened on the asset. It may have been forwarded.
     Mailed,
+    /// They saw the two together, but only a page's message keeps the browser beyond the cap.
+    Spare,
     /// Less trusted sources saw the two together.
     Claimed,
 }
@@ -103,6 +107,7 @@ impl Surroundings {
             }
         }
         let credibility = match bonds {
+            _ if leader.kept == Kept::AsSpare => Credibility::Spare,
             Bonds::Links => Credibility::Stated,
             Bonds::Mails => Credibility::Mailed,
             // No trusted evidence mentions the asset, so this is as credible as a link.
@@ -179,7 +184,11 @@ fn leader<E>(
     let (rank, recurs) = (other.rank, value.recurs());
     let has_stopped = bonds == Bonds::Links
         && (rules.stops(row, rank, recurs) || rules.stops(&other, row.rank, recurs));
-    if has_stopped || is_left_out(graph, bonds, (neighbour, rank), (asset, row.rank))? {
+    if has_stopped {
+        return Ok(None);
+    }
+    let kept = kept_browsers::kept(graph, bonds, (neighbour, rank), (asset, row.rank))?;
+    if kept == Kept::Not {
         return Ok(None);
     }
     let link = match value {
@@ -188,7 +197,7 @@ fn leader<E>(
             graph.link_at(&bonds.keys((asset, row.rank), (neighbour, rank)).0)?.unwrap_or_default()
         }
     };
-    Ok(Some(Leader { vertex: neighbour, row: other, neighbour, link }))
+    Ok(Some(Leader { vertex: neighbour, row: other, neighbour, link, kept }))
 }
 
 /// The namespaces of the neighbours of an asset that can determine its owner.

@@ -8,6 +8,7 @@ use crate::model::{
     DayRange, Explanation, KeyId, LinkRule, Placement, Rank, Refused, RowKey, RowPrefix, Step,
     Stopped, VertexRow,
 };
+use crate::ownership::kept_browsers::Kept;
 use crate::ownership::membership::has_no_owner;
 use crate::ownership::namesakes::sharers;
 use crate::ownership::{kept_browsers, owner};
@@ -303,7 +304,7 @@ fn obstacle<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Option<St
         }
         let other = (if vertex == a { b } else { a }, towards);
         for bonds in [Bonds::Links, Bonds::Mails, Bonds::Claims] {
-            if kept_browsers::is_left_out(graph, bonds, (vertex, row.rank), other)? {
+            if kept_browsers::kept(graph, bonds, (vertex, row.rank), other)? == Kept::Not {
                 let neighbours = kept_browsers::count(row, bonds, towards);
                 let cap = graph.rules.neighbours_max(row.rank, towards);
                 return Ok(Some(Stopped::Hub { vertex, rank: towards, neighbours, cap }));

@@ -1,8 +1,8 @@
 //! Properties of the resolver, in small graphs written as text and in random ones.
 //!
 //! Identifiers are written as `u1` (user id), `e1` (email), `s1` (social), `p1` (phone), `l1`
-//! (card), `d1` (device), `g1` (advertising id), `a1` (anonymous id) and `v1` (vendor id). The
-//! matching key ignores everything from a `+`.
+//! (card), `d1` (device), `g1` (advertising id), `a1` (anonymous id) and `v1` (vendor id). `U1` is the
+//! anonymous id with the value of `u1`. The matching key ignores everything from a `+`.
 
 mod cliffs;
 mod evidence;
@@ -101,8 +101,12 @@ fn key(text: &str) -> String {
     key.to_owned()
 }
 
+fn rank_of(text: &str) -> usize {
+    "uespldgav".find(&text[..1].replace('U', "a")).unwrap()
+}
+
 pub(crate) fn identifier(text: &str) -> EvidenceIdentifier {
-    let rank = "uespldgav".find(&text[..1]).unwrap();
+    let rank = rank_of(text);
     EvidenceIdentifier {
         id: IdentifierId(id(&format!("identifier {text}"))),
         rank: Rank(u8::try_from(rank).unwrap()),
@@ -253,12 +257,7 @@ impl World {
             .map(|view| {
                 let identifiers = view.members.into_iter().flat_map(|member| member.identifiers);
                 let mut texts: Vec<(usize, String)> = identifiers
-                    .map(|identifier| {
-                        (
-                            "uespldgav".find(&identifier.canonical[..1]).unwrap(),
-                            identifier.canonical,
-                        )
-                    })
+                    .map(|identifier| (rank_of(&identifier.canonical), identifier.canonical))
                     .collect();
                 texts.sort();
                 texts.into_iter().map(|(_, text)| text).collect::<Vec<_>>().join(" ")

@@ -134,7 +134,7 @@ fn claims_changed<E>(
     };
     for rank in ranks {
         for bonds in [Bonds::Mails, Bonds::Claims] {
-            for other in kept(graph, bonds, (vertex, own), *rank)? {
+            for other in kept(graph, bonds, vertex, *rank)? {
                 claim_changed(graph, bonds, ((vertex, own), other), LinkChange::Existence, work);
             }
         }
@@ -346,13 +346,13 @@ pub(crate) fn hub_changed<E>(
             continue;
         }
         if turned {
-            for (device, _) in kept(graph, Bonds::Mails, (vertex, after.rank), rank)? {
+            for (device, _) in kept(graph, Bonds::Mails, vertex, rank)? {
                 work.add(Stage::CO_OCCURRENCE, device);
             }
         }
         // A vertex that has just turned has at most one neighbour more than its cap. The links to
         // the logins of a kiosk stop together with those to other people.
-        for (other, rank) in kept(graph, Bonds::Links, (vertex, after.rank), rank)? {
+        for (other, rank) in kept(graph, Bonds::Links, vertex, rank)? {
             if turned {
                 link_changed(
                     graph,

@@ -1,6 +1,6 @@
 //! The neighbours of a vertex that may depend on it.
 
-use crate::model::{KeyId, Rank, Reach, RowKey, RowPrefix, RowValue, Rules};
+use crate::model::{KeyId, Rank, Reach, RowKey, RowPrefix, RowValue, Rules, VertexRow};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
 
@@ -15,15 +15,15 @@ pub(crate) fn neighbours<E>(
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(Vec::new());
     };
-    let own = row.rank;
     let linked = |rank: &Rank| selected(rules, *rank) && !rules.is_hub(row, *rank);
     let ranks: Vec<Rank> = row.neighbours.keys().copied().filter(linked).collect();
     let mut found = Vec::new();
     for rank in ranks {
-        let reach = graph.vertex(vertex)?.map(|row| rules.reach(row, rank));
-        let limit = kept_limit(rules, own, rank);
+        let Some(row) = graph.vertex(vertex)? else { break };
+        let reach = rules.reach(row, rank);
+        let limit = dependents_max(rules, row, Bonds::Links, rank);
         let rows = graph.scan(&Bonds::Links.towards(vertex, rank), None, limit)?;
-        let counts = |value: &RowValue| reach != Some(Reach::Recurring) || value.recurs();
+        let counts = |value: &RowValue| reach != Reach::Recurring || value.recurs();
         let linked = rows.iter().filter(|(_, value)| counts(value));
         found.extend(linked.filter_map(|(key, _)| Some((Bonds::neighbour(key)?, rank))));
     }
@@ -38,7 +38,6 @@ pub(crate) fn followers<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Ve
         return Ok(Vec::new());
     };
     let layer = |rank: Rank| rules.namespace(rank).layer;
-    let own = row.rank;
     let follows =
         |rank: &Rank| layer(*rank) > layer(row.rank) && !rules.claims_too_many(row, *rank);
     let ranks: Vec<Rank> = row.claims.keys().copied().filter(follows).collect();
@@ -46,10 +45,10 @@ pub(crate) fn followers<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Ve
     let mailed = |rank: &Rank| layer(*rank) > layer(row.rank) && !rules.mails_too_many(row, *rank);
     let mails: Vec<Rank> = row.mails.keys().copied().filter(mailed).collect();
     for rank in ranks {
-        found.extend(kept(graph, Bonds::Claims, (vertex, own), rank)?);
+        found.extend(kept(graph, Bonds::Claims, vertex, rank)?);
     }
     for rank in mails {
-        found.extend(kept(graph, Bonds::Mails, (vertex, own), rank)?);
+        found.extend(kept(graph, Bonds::Mails, vertex, rank)?);
     }
     Ok(found)
 }
@@ -65,14 +64,15 @@ pub(crate) fn towards<E>(
     Ok(rows.iter().filter_map(|(key, _)| Some((Bonds::neighbour(key)?, rank))).collect())
 }
 
-/// The same, without the browsers that the cap of a person leaves out.
+/// The same, without the browsers that the cap of a person surely leaves out.
 pub(crate) fn kept<E>(
-    graph: &Graph<'_, E>,
+    graph: &mut Graph<'_, E>,
     bonds: Bonds,
-    (vertex, own): End,
+    vertex: KeyId,
     rank: Rank,
 ) -> Result<Vec<End>, E> {
-    let limit = kept_limit(graph.rules, own, rank);
+    let rules = graph.rules;
+    let limit = graph.vertex(vertex)?.map_or(0, |row| dependents_max(rules, row, bonds, rank));
     let rows = graph.scan(&bonds.towards(vertex, rank), None, limit)?;
     Ok(rows.iter().filter_map(|(key, _)| Some((Bonds::neighbour(key)?, rank))).collect())
 }
@@ -89,7 +89,16 @@ pub(crate) fn has_rival<E>(graph: &mut Graph<'_, E>, mailbox: End) -> Result<boo
     Ok(false)
 }
 
+/// The number of browsers in the sample of a person. Other neighbours have no limit.
+pub(crate) fn sample_size(rules: &Rules, person: Rank, browser: Rank) -> usize {
+    rules.kept_max(person, browser).map_or(usize::MAX, |kept| kept as usize)
+}
+
 /// The number of neighbours, in order of id, after which none depends on a vertex.
-pub(crate) fn kept_limit(rules: &Rules, from: Rank, to: Rank) -> usize {
-    rules.kept_max(from, to).and_then(|kept| usize::try_from(kept).ok()).unwrap_or(usize::MAX)
+fn dependents_max(rules: &Rules, row: &VertexRow, bonds: Bonds, rank: Rank) -> usize {
+    if row.used_browsers[bonds as usize] != [0; 2] && rules.kept_max(row.rank, rank).is_some() {
+        // A vertex that has just become a hub has one neighbour more than it may have.
+        return rules.cap(row.rank, rank) as usize + 1;
+    }
+    sample_size(rules, row.rank, rank)
 }

@@ -62,7 +62,9 @@ pub(crate) fn candidates(
     stated("user_id", &message.user_id);
     stated("anonymous_id", &message.anonymous_id);
     if message.kind == MessageKind::Alias {
-        stated(previous_namespace(message), &message.previous_id);
+        for namespace in previous_namespaces(message) {
+            stated(namespace, &message.previous_id);
+        }
     }
     external_ids(message, namespaces, &mut found);
     for (namespace, id) in rudderstack::external_ids(message, namespaces) {
@@ -125,7 +127,7 @@ pub(super) fn candidate(namespace: &str, value: &str, role: Role) -> Candidate {
 pub(super) fn keep_former_login(message: &mut Message, namespaces: &Namespaces) {
     if message.kind == MessageKind::Alias
         && message.previous_id != message.user_id
-        && previous_namespace(message) == "user_id"
+        && previous_namespaces(message).contains(&"user_id")
         && let Some(previous) = &message.previous_id
         && let Some((_, spec)) = namespaces.get("user_id")
         && let Ok(login) = Identifier::parse(spec, previous)
@@ -134,18 +136,23 @@ pub(super) fn keep_former_login(message: &mut Message, namespaces: &Namespaces) 
     }
 }
 
-/// The namespace of `previousId`, in which SDKs send only the value. They create anonymous ids as
-/// UUIDs. A previous id of another form is an abandoned user id, and so is a UUID where user ids
-/// are UUIDs too.
-fn previous_namespace(message: &Message) -> &'static str {
+/// The namespaces of `previousId`, in which SDKs send only the value.
+///
+/// They create anonymous ids as UUIDs. A value of another form can be a former login or the id of a
+/// session, and so can a UUID where logins are UUIDs too. It is stored as both, so that the result
+/// does not depend on which messages came before.
+pub(crate) fn previous_namespaces(message: &Message) -> &'static [&'static str] {
     let Some(previous) = &message.previous_id else {
-        return "user_id";
+        return &[];
     };
     let user_is_uuid = message.user_id.as_deref().is_some_and(is_uuid);
     if message.anonymous_id.as_ref() == Some(previous) || (is_uuid(previous) && !user_is_uuid) {
-        "anonymous_id"
+        &["anonymous_id"]
+    } else if previous.contains('@') {
+        // An address names no session, and masks would not hide it as a browser.
+        &["user_id"]
     } else {
-        "user_id"
+        &["user_id", "anonymous_id"]
     }
 }
 
@@ -332,14 +339,18 @@ mod tests {
     }
 
     #[test]
-    fn a_previous_id_is_anonymous_when_it_looks_like_one() {
+    fn a_previous_id_is_a_browser_or_a_login_or_both() {
         check(
             json!({"type": "alias", "userId": "u", "previousId": "0f6e8580-6aa5-4145-a80a-1a5a5333ecab"}),
             &[("user_id", "u"), ("anonymous_id", "0f6e8580-6aa5-4145-a80a-1a5a5333ecab")],
         );
         check(
             json!({"type": "alias", "userId": "u2", "previousId": "u1"}),
-            &[("user_id", "u2"), ("user_id", "u1")],
+            &[("user_id", "u2"), ("user_id", "u1"), ("anonymous_id", "u1")],
+        );
+        check(
+            json!({"type": "alias", "userId": "u2", "previousId": "a@x.example"}),
+            &[("user_id", "u2"), ("user_id", "a@x.example"), ("email", "a@x.example")],
         );
     }
 }

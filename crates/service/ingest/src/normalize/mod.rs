@@ -5,7 +5,7 @@
 //! - Every omission or change is reported, as a note in the verdict and a flag of the interaction.
 
 pub(crate) mod annotation;
-mod candidates;
+pub(crate) mod candidates;
 pub(crate) mod consents;
 pub(crate) mod contribution;
 mod erased_grants;

@@ -4,6 +4,7 @@
 
 mod acknowledgement;
 mod admission;
+mod aliases;
 mod attribution;
 mod audit;
 mod bounds;

@@ -9,6 +9,7 @@
 //!   `make graphs GRAPHS=100000` distributes this number of scripts over them.
 
 mod attacks;
+mod browsers;
 mod build;
 mod convergence;
 mod coverage;

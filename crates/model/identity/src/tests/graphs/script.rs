@@ -124,7 +124,8 @@ fn place(letter: &str) -> usize {
 fn strand(words: &[&str]) -> Evidence {
     let is_identifier = |word: &&&str| {
         let (letter, number) = word.split_at(1);
-        LETTERS.contains(letter) && number.starts_with(|c: char| c.is_ascii_digit())
+        (LETTERS.contains(letter) || letter == "U")
+            && number.starts_with(|c: char| c.is_ascii_digit())
     };
     let identifiers: Vec<&str> = words.iter().take_while(is_identifier).copied().collect();
     let mut evidence = seen(&identifiers.join(" "), &[]);

@@ -8,13 +8,16 @@
 //! - *Exclusivity*: a profile only has a second login with as many aliases, must-links or
 //!   successions.
 
+mod bonds;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::Reach;
+use crate::tests::graphs::browsers::guessed;
 use crate::tests::{World, counted, vertex_of};
 use crate::{
-    Class, Day, Evidence, Fact, FactId, KeyId, Placement, Rank, Reason, RowKey, RowValue, Rules,
-    SortedMap, Statement, Trust, VertexRow,
+    Class, Day, Fact, FactId, KeyId, Placement, Rank, Reason, RowKey, RowValue, Rules, SortedMap,
+    Statement, Trust, VertexRow,
 };
 
 type Pair = (KeyId, KeyId);
@@ -73,57 +76,17 @@ impl<'a> Oracle<'a> {
         }
         let counted = counted(world);
         for evidence in &counted {
-            for identifier in &evidence.identifiers {
-                let trust = oracle.trust.entry(vertex_of(identifier)).or_insert(Trust::Public);
-                *trust = evidence.trust.max(*trust);
+            for vertex in evidence.identifiers.iter().map(vertex_of) {
+                let trust = oracle.trust.entry(vertex).or_insert(Trust::Public);
+                if guessed(evidence).iter().all(|(browser, _)| *browser != vertex) {
+                    *trust = evidence.trust.max(*trust);
+                }
             }
         }
         for evidence in counted {
             oracle.link(evidence);
         }
         oracle
-    }
-
-    /// Adds the links and claims of evidence, as `docs/reference/identity-rules.md` describes them.
-    fn link(&mut self, evidence: &Evidence) {
-        let vertices: BTreeMap<KeyId, Rank> =
-            evidence.identifiers.iter().map(|one| (vertex_of(one), one.rank)).collect();
-        let anchor = evidence.identifiers.iter().find(|one| one.id == evidence.anchor).unwrap();
-        let anchor = vertex_of(anchor);
-        let rule = |vertex: &KeyId| &self.rules.namespaces[usize::from(vertices[vertex].0)];
-        let may_link = |vertex: &KeyId| evidence.trust >= self.trust[vertex];
-        let is_verified = evidence.trust == Trust::Verified && rule(&anchor).exclusive;
-        // A person or number that the evidence cannot link to its anchor says nothing else.
-        let is_refused = |vertex: &KeyId| {
-            *vertex != anchor && rule(vertex).describes && !(may_link(vertex) && may_link(&anchor))
-        };
-        let mut pairs = Vec::new();
-        for a in vertices.keys() {
-            for b in vertices.keys().filter(|b| *b != a) {
-                if *a != anchor && *b != anchor && (is_refused(a) || is_refused(b)) {
-                    continue;
-                }
-                // The browser in which a mail was opened can be that of another person.
-                let is_device = |vertex: &KeyId| rule(vertex).layer > 0 && !rule(vertex).describes;
-                let is_opened = evidence.from_mail && is_device(a) != is_device(b);
-                pairs.push((*a, *b, may_link(a) && may_link(b), is_opened));
-            }
-        }
-        for (a, b, has_authority, is_opened) in pairs {
-            if has_authority && is_opened {
-                self.mails.entry(a).or_default().insert(b);
-            } else if has_authority {
-                self.near.entry(a).or_default().insert(b);
-                let is_alias = evidence.alias && evidence.trust == Trust::Server;
-                *self.links.entry(pair(a, b)).or_default() |= is_alias;
-                self.days.entry(pair(a, b)).or_default().extend(&evidence.days);
-            } else {
-                self.claims.entry(a).or_default().insert(b);
-                if is_verified && (a == anchor || b == anchor) {
-                    self.vouched.insert(pair(a, b));
-                }
-            }
-        }
     }
 
     /// The claims are stored with their counts.
