@@ -35,6 +35,10 @@ pub enum Surface {
     Console,
     /// The tools for agents, over HTTP or standard input.
     Mcp,
+    /// The context for an agent, with the token of a service.
+    Context,
+    /// A connector that gives a voice agent the context of a caller.
+    Connector,
     /// The HTTP API with a token for one customer.
     CustomerToken,
     /// The HTTP API with the token of a person from the OAuth issuer.
@@ -53,6 +57,8 @@ impl Surface {
             Self::Api => "api",
             Self::Console => "console",
             Self::Mcp => "mcp",
+            Self::Context => "context",
+            Self::Connector => "connector",
             Self::CustomerToken => "customer_token",
             Self::Oauth => "oauth",
             Self::Page => "page",
@@ -63,7 +69,7 @@ impl Surface {
     /// The surface with this name.
     pub fn named(name: &str) -> Self {
         let known =
-            [Self::Api, Self::Console, Self::Mcp, Self::CustomerToken, Self::Oauth, Self::Page];
+            [Self::Api, Self::Console, Self::Mcp, Self::Context, Self::Connector, Self::CustomerToken, Self::Oauth, Self::Page];
         known.into_iter().find(|surface| surface.as_str() == name).unwrap_or_default()
     }
 }

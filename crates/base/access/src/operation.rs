@@ -39,6 +39,14 @@ impl Action {
 }
 
 impl Operation {
+    /// The operation on this object, unless it has one.
+    pub fn or_on(self, object: &str) -> Self {
+        if !self.object.is_empty() {
+            return self;
+        }
+        Self { customers: self.customers, ..self.action.on(object) }
+    }
+
     /// The operation on these customers.
     pub fn about(self, customers: impl IntoIterator<Item = IdentifierId>) -> Self {
         Self { customers: customers.into_iter().collect(), ..self }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, Operation, Trail, Workspace};
+use acquaint_api::audit::Surface;
 use acquaint_error::Error;
 use acquaint_storage::AuditClass;
 use acquaint_storage::command::AuditRecord;
@@ -161,7 +162,9 @@ fn outcome<T>(done: &Result<T, Error>) -> &'static str {
 
 /// Whether the default has a read. It lacks those about no customer, such as the console's figures.
 fn is_of_interest(row: &AuditRow, action: Action) -> bool {
-    action.is_list() || !row.reason.is_empty() || !row.customers.is_empty() || !row.shown.is_empty()
+    // The console sends its name if the person has given no reason.
+    let has_reason = !row.reason.is_empty() && row.reason != Surface::Console.as_str();
+    action.is_list() || has_reason || !row.customers.is_empty() || !row.shown.is_empty()
 }
 
 /// The records of one read, each with a part of its profiles. No command of the registry is large.

@@ -92,7 +92,7 @@ impl Segments {
             population.add_up_visiting(&[], &|id, outline| complainers.add(id, outline))?;
             population.comments(complainers, &period)
         };
-        self.read_population(caller, Action::ReadMembers, query.segment.clone(), read).await
+        self.read_population(caller, Action::ReadMembers.on("journey comments"), query.segment.clone(), read).await
     }
 }
 
@@ -160,7 +160,7 @@ impl Population<'_> {
             {
                 continue;
             }
-            let Some((member, view)) = self.member(id)?.zip(context.customer(id)?) else {
+            let Some((member, view)) = self.candidate(id)?.zip(context.customer(id)?) else {
                 continue;
             };
             evaluated(context, &view, definitions, &mut 0, |customer, disclosed| {
@@ -182,6 +182,9 @@ impl Population<'_> {
             })?;
             comments.sort_by_key(|(time, candidate, _)| (Reverse(*time), *candidate));
             comments.truncate(COMMENTS_MAX);
+        }
+        for (_, (_, _, id), _) in &comments {
+            context.noted(*id);
         }
         let comments = comments.into_iter().map(|(_, _, body)| body).collect();
         Ok(CommentsBody { comments, building: self.building(), warnings: period.warnings.clone() })

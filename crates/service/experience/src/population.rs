@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use acquaint_access::{Action, Caller};
+use acquaint_access::{Operation, Caller};
 use acquaint_api::{ErrorCode, Position};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
@@ -194,18 +194,18 @@ impl Segments {
     pub(crate) async fn read_population<T: Send + 'static>(
         self: &Arc<Self>,
         caller: &Caller,
-        action: Action,
+        operation: impl Into<Operation>,
         segment: Option<String>,
         read: impl FnOnce(&Population<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        self.read_population_with(caller, action, segment, |population| read(&population)).await
+        self.read_population_with(caller, operation, segment, |population| read(&population)).await
     }
 
     /// The same for a read that narrows the population.
     pub(crate) async fn read_population_with<T: Send + 'static>(
         self: &Arc<Self>,
         caller: &Caller,
-        action: Action,
+        operation: impl Into<Operation>,
         segment: Option<String>,
         read: impl FnOnce(Population<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
@@ -215,7 +215,8 @@ impl Segments {
         let own = segment.as_ref().and_then(|name| experience.row.segments.get(name));
         let revision = own.map_or(0, |own| own.revision).max(experience.row.configured);
         // An unknown name is any text of the caller, which the audit log must not have.
-        let operation = action.on(segment.as_deref().filter(|_| own.is_some()).unwrap_or_default());
+        let known = segment.as_deref().filter(|_| own.is_some());
+        let operation = operation.into().or_on(known.unwrap_or_default());
         let is_rereading = self.local.replica().is_rereading(caller.workspace)?;
         let position = self.catch_up(caller.workspace, Some(revision)).await?;
         let position = position.filter(|_| !is_rereading);

@@ -92,7 +92,7 @@ impl Segments {
             }
             Ok(MembersBody { warnings, ..population.page(&ids, limit, total)? })
         };
-        self.read_population(caller, Action::ReadMembers, segment, read).await
+        self.read_population(caller, Action::ReadMembers.on("measure bucket"), segment, read).await
     }
 
     /// The question of a query, and the warnings about its period.

@@ -148,7 +148,7 @@ impl Segments {
             }
             Ok(page)
         };
-        self.read_population(caller, Action::ReadMembers, segment, read).await
+        self.read_population(caller, Action::ReadMembers.on("measure ranking"), segment, read).await
     }
 }
 

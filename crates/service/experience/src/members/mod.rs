@@ -244,6 +244,15 @@ impl Population<'_> {
 
     /// A customer as the caller may see it. None if its consent has just been withdrawn.
     pub(crate) fn member(&self, id: IdentifierId) -> Result<Option<SegmentMemberBody>, Error> {
+        let body = self.candidate(id)?;
+        if body.is_some() {
+            self.context.noted(id);
+        }
+        Ok(body)
+    }
+
+    /// The same for a customer whom the response may leave out. The audit record lacks her so far.
+    pub(crate) fn candidate(&self, id: IdentifierId) -> Result<Option<SegmentMemberBody>, Error> {
         let context = self.context;
         context.view.refund(context.view.spent());
         let mut body = SegmentMemberBody { id: id_text(id), ..Default::default() };
@@ -252,17 +261,13 @@ impl Population<'_> {
             body.since =
                 standings.segments.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
         }
-        let Some(view) = context.customer(id)? else {
-            context.noted(id);
-            return Ok(Some(body));
-        };
+        let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
         let mut folded = context.fold(&view)?;
         let needed = self.segment.as_ref().and_then(|row| row.purpose.as_ref());
         // The rows can be behind, and an opt-out holds at once.
         if self.is_audience && needed.is_some_and(|one| !folded.profile.has_granted(one, self.at)) {
             return Ok(None);
         }
-        context.note_shown(&view);
         let disclosed = context.disclosed_of(&view, &folded);
         let listed = context.listed(&view, &mut folded.profile)?;
         let shows =

@@ -69,7 +69,7 @@ impl Segments {
             }
             Ok(MembersBody { next: None, sampled: !is_all, ..page })
         };
-        self.read_population(caller, Action::ReadMembers, None, read).await
+        self.read_population(caller, Action::ReadMembers.on("segment preview"), None, read).await
     }
 }
 

@@ -50,7 +50,10 @@ impl Segments {
             body.next = places.get(limit).map(|place| token_of(*place, Queue::Named(queue)));
             Ok(body)
         };
-        let action = if name.is_some() { Action::ReadMembers } else { Action::ReadMeasures };
+        let action = match name {
+Some(name) => Action::ReadMembers.on(&format!("queue {}", name.as_str())),
+None => Action::ReadMeasures.into(),
+};
         self.read_population(caller, action, None, read).await
     }
 }

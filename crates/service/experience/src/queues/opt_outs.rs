@@ -49,7 +49,7 @@ impl Segments {
             Ok(body)
         };
         let action = if limit > 0 { Action::ReadMembers } else { Action::ReadMeasures };
-        self.read_population(caller, action, None, read).await
+        self.read_population(caller, action.on("queue opt-outs"), None, read).await
     }
 }
 

@@ -200,7 +200,7 @@ impl ConnectorAccess {
             purposes: Arc::default(),
             messages_per_second: self.listening.connector.config.messages_per_second,
             reason: String::new(),
-            surface: Surface::Api,
+            surface: Surface::Connector,
             confinement: None,
             proof: None,
         }

@@ -1,7 +1,9 @@
 //! The use cases about the customer of one key. They are all that a token for one customer can do.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_api::audit::Surface;
 use acquaint_api::context::{ContextBody, ContextQuery};
 use acquaint_api::profiles::{
     ConsentPurposesBody, ConsentPurposesQuery, IdentifiersBody, ProfileBody, StatedBody,
@@ -18,7 +20,7 @@ use bytes::Bytes;
 
 use super::authorized::{Reading, Running};
 use super::scopes::{ReadOne, StateOne};
-use super::{Authorized, Read};
+use super::{Authorized, NodeService, Read};
 
 impl Authorized<ReadOne> {
     /// The customer with this key, as JSON.
@@ -65,7 +67,13 @@ impl Authorized<ReadOne> {
                 |max: &u64| !self.node.local.is_recent(Some(Duration::from_millis(*max)));
             let query = &mut query.clone();
             query.at.max_staleness_ms = at.max_staleness_ms.filter(is_lenient);
-            acquaint_context::context(&self.service(), key, query, now).await
+            let mut caller = self.caller.clone();
+            // A model reads the text, also if a service fetches it.
+            if caller.surface == Surface::Api {
+                caller.surface = Surface::Context;
+            }
+            let service = NodeService::new(Arc::clone(&self.node), caller);
+            acquaint_context::context(&service, key, query, now).await
         })
     }
 

@@ -1,11 +1,11 @@
-//! The audit log: reads are sampled, changes are not, and a workspace can refuse answers without a
-//! record.
+//! The audit log: lookups of services are sampled, changes are not, a flood displaces nothing else,
+//! and a workspace can refuse answers without a record.
 
 use std::sync::Arc;
 
-use acquaint_access::Action;
+use acquaint_access::{Action, Caller};
 use acquaint_api::ErrorCode;
-use acquaint_api::audit::AuditLine;
+use acquaint_api::audit::{AuditLine, Surface};
 use acquaint_api::profiles::RebuildRequest;
 use acquaint_api::tracking::Message;
 use acquaint_config::AuditReadsConfig;
@@ -13,6 +13,7 @@ use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use acquaint_query::{AuditFilters, LookupOptions};
+use futures::FutureExt;
 
 use super::cluster::Cluster;
 use super::fairness::{caller_of, two_workspaces};
@@ -168,5 +169,64 @@ async fn an_interrupted_change_has_an_unknown_outcome() {
     let found = records(&node, AuditFilters::default()).await;
     let outcomes: Vec<_> = found.iter().map(|line| line.outcome.as_str()).collect();
     assert_eq!(outcomes, ["unknown"], "{found:?}");
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_plain_lookup_of_a_service_records_and_allocates_nothing() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 1)).await.unwrap();
+    ingest(&node, &[track("m1", "u", "Seen")]).await;
+    let service = caller(&node);
+    let workspace = node.local.workspace(service.workspace).unwrap();
+    let allocations = |caller: &Caller| {
+        let read = |trail: Option<_>| std::future::ready(Ok(trail.is_some()));
+        let mut has_trail = None;
+        let memory = allocation_counter::measure(|| {
+            let read = node.audit.recorded_read(caller, &workspace, Action::ReadProfile, read);
+            has_trail = read.now_or_never().map(Result::unwrap);
+        });
+        (memory.count_total, has_trail)
+    };
+    assert_eq!(allocations(&service), (0, Some(false)));
+    let (of_agent, has_trail) = allocations(&Caller { surface: Surface::Mcp, ..service });
+    assert!(of_agent > 0 && has_trail == Some(true), "the measurement sees a record");
+
+    for _ in 0..100 {
+        lookup(&node, "user_id:u").await.unwrap();
+    }
+    node.audit.flush().await;
+    assert!(counter(&node, "acquaint_answer_cache_hits_total") > 0);
+    assert_eq!(counter(&node, "acquaint_audit_records_total"), 0);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_flood_of_reads_deletes_only_records_of_its_own_class_and_workspace() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = two_workspaces(directory.path());
+    config.audit.bytes_max = 20_000;
+    let node = Node::open(config).await.unwrap();
+    let look_up = async |caller: &Caller, user: u32| {
+        let key = key(&format!("user_id:u{user}"));
+        node.query.lookup(caller, &key, &LookupOptions::default()).await.unwrap_err();
+    };
+    let console = Caller { surface: Surface::Console, ..caller(&node) };
+    node.rebuild_identity(&console, &RebuildRequest::default()).await.unwrap();
+    look_up(&console, 0).await;
+    let page = Caller { surface: Surface::Page, ..caller(&node) };
+    let neighbour = Caller { surface: Surface::Console, ..caller_of(&node, "loud") };
+    for user in 0..2_000 {
+        look_up(&page, user).await;
+        look_up(&neighbour, user).await;
+    }
+    node.audit.flush().await;
+
+    let found = records(&node, AuditFilters::default()).await;
+    let of_console = found.iter().filter(|line| line.surface == Surface::Console);
+    let actions = Vec::from_iter(of_console.map(|line| line.action.as_str()));
+    assert_eq!(actions, ["rebuild_identity", "read_profile"]);
+    assert!((50..500).contains(&found.len()), "{} records", found.len());
+    assert_eq!(dropped(&node), 0);
     node.shutdown().await;
 }

@@ -7,6 +7,7 @@
 mod accounts;
 mod attacks;
 mod audit;
+mod audited_reads;
 mod browsers;
 mod changes;
 mod claimed_addresses;

@@ -136,6 +136,11 @@ key_file = "/etc/acquaint/backup.key"
 [[workspace]]
 name = "{workspace}"
 
+# The audit log has exports, lists, reads with a reason, and the reads of people and agents.
+# `reads` is the recorded share of the others, which are the plain lookups of services.
+[workspace.audit]
+reads = 0.0
+
 [[workspace.write_key]]
 name = "backend"
 key = {{ file = "/etc/acquaint/write-key" }}
