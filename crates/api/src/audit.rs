@@ -68,8 +68,16 @@ impl Surface {
 
     /// The surface with this name.
     pub fn named(name: &str) -> Self {
-        let known =
-            [Self::Api, Self::Console, Self::Mcp, Self::Context, Self::Connector, Self::CustomerToken, Self::Oauth, Self::Page];
+        let known = [
+            Self::Api,
+            Self::Console,
+            Self::Mcp,
+            Self::Context,
+            Self::Connector,
+            Self::CustomerToken,
+            Self::Oauth,
+            Self::Page,
+        ];
         known.into_iter().find(|surface| surface.as_str() == name).unwrap_or_default()
     }
 }

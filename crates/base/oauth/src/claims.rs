@@ -132,7 +132,10 @@ mod tests {
             (json!({"sub": "shop", "client_id": "shop"}), true),
             (json!({"sub": "7", "oid": "7"}), true),
             (json!({"sub": "shop@clients", "gty": "client-credentials"}), true),
-            (json!({"sub": "7", "azp": "Shop", "preferred_username": "service-account-shop"}), true),
+            (
+                json!({"sub": "7", "azp": "Shop", "preferred_username": "service-account-shop"}),
+                true,
+            ),
         ] {
             assert_eq!(is_of_program(&claims), expected, "{claims}");
         }

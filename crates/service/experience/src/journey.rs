@@ -92,7 +92,13 @@ impl Segments {
             population.add_up_visiting(&[], &|id, outline| complainers.add(id, outline))?;
             population.comments(complainers, &period)
         };
-        self.read_population(caller, Action::ReadMembers.on("journey comments"), query.segment.clone(), read).await
+        self.read_population(
+            caller,
+            Action::ReadMembers.on("journey comments"),
+            query.segment.clone(),
+            read,
+        )
+        .await
     }
 }
 

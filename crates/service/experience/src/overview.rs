@@ -60,7 +60,13 @@ impl Segments {
         let read =
             move |population: &Population<'_>| population.overview(period, trends, topics, main);
         // Comments name customers.
-        self.read_population(caller, Action::ReadMembers.on("measure overview"), query.segment.clone(), read).await
+        self.read_population(
+            caller,
+            Action::ReadMembers.on("measure overview"),
+            query.segment.clone(),
+            read,
+        )
+        .await
     }
 }
 

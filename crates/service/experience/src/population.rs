@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use acquaint_access::{Operation, Caller};
+use acquaint_access::{Caller, Operation};
 use acquaint_api::{ErrorCode, Position};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;

@@ -51,9 +51,9 @@ impl Segments {
             Ok(body)
         };
         let action = match name {
-Some(name) => Action::ReadMembers.on(&format!("queue {}", name.as_str())),
-None => Action::ReadMeasures.into(),
-};
+            Some(name) => Action::ReadMembers.on(&format!("queue {}", name.as_str())),
+            None => Action::ReadMeasures.into(),
+        };
         self.read_population(caller, action, None, read).await
     }
 }

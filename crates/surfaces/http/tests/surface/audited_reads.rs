@@ -25,8 +25,9 @@ impl Surface {
     /// The reasons of a customer's records, in the order of the alphabet.
     async fn reasons_of(&self, customer: &str) -> Vec<String> {
         let lines = self.audit(&format!("customer={}", customer.replace('+', "%2B"))).await;
-        let mut reasons =
-            Vec::from_iter(lines.iter().filter_map(|line| Some(line["reason"].as_str()?.to_owned())));
+        let mut reasons = Vec::from_iter(
+            lines.iter().filter_map(|line| Some(line["reason"].as_str()?.to_owned())),
+        );
         reasons.sort();
         reasons
     }
@@ -100,7 +101,9 @@ async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_o
         surface.batch(BASIC, &[order("D-1", &traits)]).await;
         let mut undo = None;
         if cause == "undo" {
-            undo = Some(surface.state_fact(json!({"kind": "must_link", "a": MOTHER, "b": DAUGHTER})).await);
+            undo = Some(
+                surface.state_fact(json!({"kind": "must_link", "a": MOTHER, "b": DAUGHTER})).await,
+            );
         }
         let merged = surface.id_of(MOTHER).await;
         assert_eq!(surface.id_of(DAUGHTER).await, merged, "{cause}");
@@ -115,17 +118,26 @@ async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_o
 
         match (cause, undo) {
             (_, Some(undo)) => assert_eq!(surface.ask(&undo, TOKEN, "").await.status, 204),
-            ("block", _) => drop(surface.state_fact(json!({"kind": cause, "key": format!("phone:{PHONE}")})).await),
+            ("block", _) => drop(
+                surface.state_fact(json!({"kind": cause, "key": format!("phone:{PHONE}")})).await,
+            ),
             _ => drop(surface.state_fact(json!({"kind": cause, "a": MOTHER, "b": DAUGHTER})).await),
         }
         assert_ne!(surface.id_of(MOTHER).await, surface.id_of(DAUGHTER).await, "{cause}");
         surface.read_for("after", TOKEN, &format!("/v1/profiles/{MOTHER}")).await;
 
-        assert_eq!(surface.reasons_of(DAUGHTER).await, ["cached", "chat", "export", "list"], "{cause}");
+        assert_eq!(
+            surface.reasons_of(DAUGHTER).await,
+            ["cached", "chat", "export", "list"],
+            "{cause}"
+        );
         let of_mother = ["after", "before", "before, by phone", "cached", "chat", "export", "list"];
         assert_eq!(surface.reasons_of(MOTHER).await, of_mother, "{cause}");
         let lists = surface.audit(&format!("customer={DAUGHTER}&action=read_members")).await;
-        assert_eq!((&lists[0]["shownAs"], &lists[0]["object"]), (&json!([merged]), &json!("buyers")));
+        assert_eq!(
+            (&lists[0]["shownAs"], &lists[0]["object"]),
+            (&json!([merged]), &json!("buyers"))
+        );
         let all = json!(surface.audit("").await).to_string();
         assert!(!["example", "Miller", "5550101"].iter().any(|data| all.contains(data)), "{all}");
     }
@@ -205,7 +217,8 @@ async fn a_long_list_names_all_its_customers() {
     let guests = (0..1_000).map(|number| {
         json!({"type": "identify", "userId": format!("u{number}"), "anonymousId": format!("a{number}")})
     });
-    let visits = (0..1_000).map(|number| json!({"type": "page", "anonymousId": format!("a{number}")}));
+    let visits =
+        (0..1_000).map(|number| json!({"type": "page", "anonymousId": format!("a{number}")}));
     for messages in Vec::from_iter(buyers.chain(guests).chain(visits)).chunks(500) {
         surface.batch(BASIC, messages).await;
     }
