@@ -120,6 +120,17 @@ for (const [status, own] of tokens) {
   const challenge = response.headers.get("www-authenticate") ?? "";
   assert(challenge.startsWith(CHALLENGES[status]), challenge);
 }
+// The audit log gets the reads of the two people, and not those of the programs.
+for (const subject of [
+  { sub: "person-1", oid: "8" },
+  { sub: "person-2", preferred_username: "service-account-of-another-client" },
+  { sub: "program-1", oid: "program-1" },
+  { sub: "program-2", cid: "program-2" },
+  { sub: "program-3", gty: "client-credentials" },
+]) {
+  const response = await call({ ...writer, ...subject }, "/v1/profiles/user_id:ada/timeline");
+  assert.equal(response.status, 200, JSON.stringify(subject));
+}
 const expired = await write({ ...writer, exp: 1_000_000 });
 assert.match(expired.headers.get("www-authenticate"), /invalid_token.*has expired", scope=/);
 

@@ -45,6 +45,16 @@ pub(crate) async fn tool(server: &Server, name: &str, arguments: Value) -> Value
     body["result"].clone()
 }
 
+/// The lines of the audit log that pass the filters. It creates a token, so a node is asked once.
+pub(crate) async fn audit_log(server: &Server, filters: &str) -> String {
+    let key = json!({"kind": "token", "name": "auditor", "scopes": ["audit:read"]});
+    let request = server.http().post(server.url("/v1/keys")).bearer_auth(TOKEN).json(&key);
+    let created: Value = request.send().await.unwrap().json().await.unwrap();
+    let request = server.http().get(server.url(&format!("/v1/audit?{filters}")));
+    let response = request.bearer_auth(created["secret"].as_str().unwrap()).send().await.unwrap();
+    response.error_for_status().unwrap().text().await.unwrap()
+}
+
 pub(crate) fn text(result: &Value) -> &str {
     result["content"][0]["text"].as_str().unwrap()
 }
@@ -52,6 +62,20 @@ pub(crate) fn text(result: &Value) -> &str {
 #[tokio::test]
 async fn official_clients_call_every_tool_on_a_cluster() {
     call_every_tool([AgentClient::NodeNewest, AgentClient::NodeFirst]).await;
+}
+
+#[tokio::test]
+async fn a_read_over_standard_input_is_audited_as_that_of_an_agent() {
+    if !AgentClient::NodeNewest.is_installed() {
+        return skip("mcp-audit", "not installed; run `make sdk`");
+    }
+    let server = Server::start(&OPTIONS).await;
+    track(&server, &json!({"type": "identify", "userId": "ada"})).await;
+    let (program, url) = (binary().display().to_string(), server.url(""));
+    let calls = [("customer_timeline", json!({"customer": "user_id:ada"}))];
+    AgentClient::NodeNewest.call(&[&program, "mcp", "--url", &url], &calls).await;
+    let log = audit_log(&server, "customer=user_id:ada&action=read_timeline").await;
+    assert!(log.contains(r#""surface":"mcp""#), "{log}");
 }
 
 #[tokio::test]

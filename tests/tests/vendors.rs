@@ -11,6 +11,8 @@ use acquaint_testing::{
 };
 use serde_json::{Value, json};
 
+use crate::agents::audit_log;
+
 fn is_installed(marks: &[&str]) -> bool {
     let is_installed = marks.iter().all(|mark| sdk_cache().join(mark).is_file());
     if !is_installed {
@@ -78,5 +80,8 @@ async fn each_oauth_recipe_accepts_the_tokens_of_its_vendor() {
         let options = ServerOptions { sections: sections.leak(), ..ServerOptions::default() };
         let server = Server::start(&options).await;
         run("issuers.mjs", &[vendor, &issuer, &server.url("")]);
+        let log = audit_log(&server, "action=read_timeline").await;
+        assert_eq!(log.matches(r#""surface":"oauth""#).count(), 2, "{log}");
+        assert!(!log.contains("program"), "{log}");
     }
 }

@@ -116,28 +116,3 @@ fn nested<'a>(claims: &'a Value, path: &str) -> Option<&'a Value> {
     let inside = |(dot, _)| nested(claims.get(&path[..dot])?, &path[dot + 1..]);
     claims.get(path).or_else(|| path.match_indices('.').find_map(inside))
 }
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn a_subject_is_a_person_unless_the_claims_show_a_program() {
-        for (claims, expected) in [
-            (json!({"sub": "ada"}), false),
-            (json!({"sub": "ada", "client_id": "desk", "oid": "7"}), false),
-            (json!({"sub": "7", "azp": "desk", "preferred_username": "service-account-x"}), false),
-            (json!({"sub": "shop", "client_id": "shop"}), true),
-            (json!({"sub": "7", "oid": "7"}), true),
-            (json!({"sub": "shop@clients", "gty": "client-credentials"}), true),
-            (
-                json!({"sub": "7", "azp": "Shop", "preferred_username": "service-account-shop"}),
-                true,
-            ),
-        ] {
-            assert_eq!(is_of_program(&claims), expected, "{claims}");
-        }
-    }
-}
