@@ -137,7 +137,12 @@ fn parts(world: &World) -> BTreeMap<Part, (KeyId, bool)> {
         }
         let whole =
             view.members.iter().filter(|one| matches!(one.scope, Scope::All | Scope::Strands));
-        parts.extend(whole.map(|one| (Part::Vertex(one.vertex), (view.root, is_customer))));
+        // A lent asset is its owner's, although it also has a profile of its own.
+        for part in whole.map(|one| Part::Vertex(one.vertex)) {
+            if is_customer || !parts.contains_key(&part) {
+                parts.insert(part, (view.root, is_customer));
+            }
+        }
     }
     parts
 }
@@ -335,7 +340,7 @@ fn an_erasure_takes_nothing_from_others() {
 
 #[test]
 fn a_customer_stays_whole_without_the_message_that_joined_them() {
-    let mut world = told("see u1 a1 @2,3 carl\nsee e1 @3 carl\nsee u0 @4 anna\nsee u0 e1 a1 @1");
+    let mut world = told("see u1 a1 @2,3 carl\nsee e1 @3,5 carl\nsee u0 @4 anna\nsee u0 e1 a1 @1");
     let removal = erasure(&world, "u0");
     world = removed(&world, &removal, &safeguards(&world, &removal, 0));
     assert!(world.profiles().contains("u1 e1"), "{}", world.profiles());
