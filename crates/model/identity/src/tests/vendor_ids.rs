@@ -35,7 +35,8 @@ fn a_new_address_joins_unless_it_is_that_of_another() {
 
 #[test]
 fn a_changed_address_that_a_guest_has_used_stays_the_guests() {
-    let on = |day, name, identifiers| named(name, trusted(Trust::Server, seen(identifiers, &[day])));
+    let on =
+        |day, name, identifiers| named(name, trusted(Trust::Server, seen(identifiers, &[day])));
     for [customer, guest] in [["ruth", "peter"], ["|marlow", "|berger"]] {
         let all = [on(1, guest, "e2 a1"), on(2, customer, "e1 v1"), on(3, customer, "e2 v1")];
         check(&all, "e1 v1 | e2 a1");

@@ -237,3 +237,59 @@ async fn what_happened_at_a_kiosk_is_told_apart_strand_by_strand() {
     assert_shared(&node, "device_id:till-1", &people, &[]).await;
     node.shutdown().await;
 }
+
+/// A message of one minute in the morning of 5 February, which gives these traits.
+fn identify(minute: u32, user: &str, traits: &Value) -> Value {
+    json!({"type": "identify", "messageId": format!("{user}-{minute}"), "userId": user,
+        "traits": traits, "timestamp": format!("2026-02-05T09:{minute:02}:00Z")})
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_under_another_name_is_not_the_owners() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 2).await;
+    let call = |day, id: &str, name: Value| {
+        let mut message = on(day, id, phone(json!({"anonymousId": "line"})));
+        message["context"]["traits"]["name"] = name;
+        message
+    };
+    let karin = json!({"name": "Karin Holt", "phone": "+1 205 555 0143"});
+    let messages = [
+        identify(0, "karin", &karin),
+        call(6, "hers", json!("Karin Holt")),
+        call(7, "unnamed", Value::Null),
+        call(8, "his", json!("Oscar Holt")),
+    ];
+    ingest(&node, &messages).await;
+    for of in ["user_id:karin", "phone:+12055550143"] {
+        assert_theirs(&node, of, &["unnamed", "hers", "karin-0"]).await;
+    }
+    assert!(exported(&node).await.values().any(|all| all.iter().eq(["his"])));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_login_has_the_address_that_it_was_given_last_on_that_day() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 2).await;
+    let ona = json!({"firstName": "Ona", "email": "ona@example.com"});
+    let cal = json!({"firstName": "Cal", "email": "cal@example.com"});
+    let stranger =
+        json!({"anonymousId": "tab", "context": {"traits": {"email": "aad@example.com"}}});
+    let messages = [
+        // The order of arrival is not that of the times.
+        identify(9, "ada", &json!({"email": "ada@example.com"})),
+        identify(8, "ada", &json!({"email": "aad@example.com"})),
+        on(1, "stranger", stranger),
+        // An app has kept the traits of its previous user.
+        identify(1, "ona", &ona),
+        identify(2, "cal", &ona),
+        identify(3, "cal", &cal),
+    ];
+    ingest(&node, &messages).await;
+    assert_theirs(&node, "email:ada@example.com", &["ada-9", "ada-8"]).await;
+    assert_theirs(&node, "email:aad@example.com", &["stranger"]).await;
+    assert_theirs(&node, "email:ona@example.com", &["cal-2", "ona-1"]).await;
+    for of in ["user_id:cal", "email:cal@example.com"] {
+        assert_theirs(&node, of, &["cal-3"]).await;
+    }
+}

@@ -4,13 +4,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_config::Config;
 use acquaint_identity::{Contribution, EvidenceIdentifier, Rank};
-use acquaint_profile::{Flags, Interaction, Timestamp, Trust};
+use acquaint_profile::{
+    Flags, Identifiers, Interaction, Kind, MessageId, Namespaces, Timestamp, Trust, Value,
+    strand_id,
+};
 use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
 use acquaint_storage::row::{
     EntryRow, InteractionRow, PayloadRow, PositionRow, StrandRow, WorkspaceRow,
 };
-use acquaint_storage::{GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot};
+use acquaint_storage::{
+    GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot, Store, StoreOptions,
+};
 use rocksdb::{DB, Options};
 use serde::Serialize;
 
@@ -109,6 +115,8 @@ fn a_message_stays_revoked_in_a_strand_beyond_the_limit_of_a_revocation() {
     let edited = Edited::new();
     let OldMessage { workspace, anchor, strand, interaction, revoked_by, .. } = &edited.revoked;
     let row = |interaction: Interaction, first_name, revoked_by| {
+        // Without traits, the stored name counts.
+        let interaction = Interaction { traits: BTreeMap::new(), ..interaction };
         let contribution = edited.contribution(first_name);
         value(&(released(&interaction), strand, contribution, revoked_by))
     };
@@ -200,4 +208,82 @@ fn the_orders_of_pages_count_again_if_only_imports_have_sent_others() {
     assert_eq!(converted("logged"), (true, false));
     edited.put("log", emptied);
     assert_eq!(converted("imported"), (false, true));
+}
+
+/// The old graph has two customers. An alias in the log stands for any join by the new rules.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opt_out_outlasts_the_later_grant_of_a_profile_that_was_another() {
+    let edited = Edited::new();
+    let (old, map) = edited.sample.open();
+    let mut logins = BTreeMap::new();
+    for row in (0..Slot::COUNT).flat_map(|slot| old.interactions(slot, &[]).unwrap()) {
+        let (.., one) = row.unwrap();
+        let login = one.interaction.identifiers.anchor().clone();
+        if login.namespace.as_str() == "user_id"
+            && one.workspace == edited.revoked.workspace
+            // These are separate customers without names, which an alias can join.
+            && login.value.starts_with("visitor-")
+            && map.group_of(Slot::of(&one.anchor)) == edited.group
+        {
+            logins.insert(login.value.clone(), (login, one));
+        }
+    }
+    drop(old);
+    let [(a, first), (b, second), ..] = &Vec::from_iter(logins.into_values())[..] else { panic!() };
+    let time = Timestamp(first.interaction.time.0.max(second.interaction.time.0));
+    let logged = |of: &OldMessage, strand, interaction: Interaction| {
+        let alias = interaction.kind == Kind::Alias;
+        let trust = acquaint_identity::Trust::Server;
+        let given =
+            Contribution { alias, trust, from_mail: false, ..of.contribution.clone().unwrap() };
+        let identifiers = Vec::<EvidenceIdentifier>::new();
+        let message = (
+            released(&interaction),
+            false,
+            strand,
+            of.anchor,
+            identifiers,
+            released_contribution(given),
+        );
+        value(&(INGEST, of.workspace, vec![message]))
+    };
+    let message = |of: &OldMessage, id: &str, logins, after_ms| Interaction {
+        message_id: id.parse().unwrap(),
+        kind: Kind::Track,
+        event: Some("Consent Updated".to_owned()),
+        time: Timestamp(time.0 + after_ms),
+        identifiers: Identifiers::new(&Namespaces::builtin(), logins).unwrap(),
+        traits: BTreeMap::new(),
+        properties: BTreeMap::from([
+            ("purpose".to_owned(), Value::String("letters".to_owned())),
+            ("granted".to_owned(), Value::Bool(id == "grant")),
+        ]),
+        context: BTreeMap::new(),
+        source: "backend".to_owned(),
+        trust: Trust::Server,
+        flags: Flags::NONE,
+        ..of.interaction.clone()
+    };
+    let strand = |ids: &[_]| strand_id(ids, Trust::Server, false);
+    let alias = message(first, "alias", vec![a.clone(), b.clone()], 0);
+    let alias =
+        Interaction { kind: Kind::Alias, event: None, properties: BTreeMap::new(), ..alias };
+    edited.append(vec![
+        logged(first, strand(&[first.anchor]), message(first, "opt-out", vec![a.clone()], 10)),
+        logged(second, strand(&[second.anchor]), message(second, "grant", vec![b.clone()], 20)),
+        logged(first, strand(&[first.anchor, second.anchor]), alias),
+    ]);
+
+    let config = Config { data_dir: edited.sample.data(), ..toml::from_str("").unwrap() };
+    crate::convert(vec![edited.sample.data()], config, false).await.unwrap().unwrap();
+    let store = Store::open(&StoreOptions::new(edited.sample.data().join("db"))).unwrap();
+    let mut copies = Vec::new();
+    for one in [first, second] {
+        let range = KeyRange::interactions(one.workspace, &one.anchor);
+        let rows = store.view().scan::<InteractionRow>(&range, Order::Ascending, usize::MAX);
+        let all = rows.unwrap().into_iter().map(|(_, row)| row.interaction);
+        copies.extend(all.filter(|one| one.message_id.is(MessageId::COPY) && one.time > time));
+    }
+    let after_grant = copies.iter().filter(|copy| copy.time.0 == time.0 + 21);
+    assert_eq!(after_grant.count(), 1, "{copies:?}");
 }

@@ -393,9 +393,12 @@ impl<'a> Oracle<'a> {
         let count = |vertices: &BTreeSet<KeyId>, rank: Rank| {
             vertices.iter().filter(|vertex| self.rank(**vertex) == rank).count()
         };
+        // A person without a name goes by that on their phone or card.
         let says = |vertices: &BTreeSet<KeyId>, value: &str| {
-            let known = |vertex| self.names.get(vertex).is_some_and(|names| names.contains(value));
-            vertices.iter().any(known)
+            self.names.iter().any(|(vertex, names)| {
+                let holder = self.vertices[vertex].placement.holder(*vertex);
+                names.contains(value) && holder.is_some_and(|holder| vertices.contains(&holder))
+            })
         };
         match reason {
             Reason::Exclusive(rank) => count(of_a, *rank) > 0 && count(of_b, *rank) > 0,
