@@ -105,7 +105,7 @@ pub(crate) fn message(json: &Value) -> Option<Evidence> {
             .into_iter()
             .collect(),
         birth_dates: date.map(|date| (date.to_owned(), days.clone())).into_iter().collect(),
-        identified_at: (text("/userId").and(text("/traits/email")))
+        identified_at: (text("/userId").and(text("/traits/email").or(text("/traits/phone"))))
             .and(text("/timestamp"))
             .map(moment),
         days,

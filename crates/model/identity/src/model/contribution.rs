@@ -28,6 +28,6 @@ pub struct Contribution {
     pub first_name: Option<String>,
     /// The birth date in the message (`YYYY-MM-DD`).
     pub birth_date: Option<String>,
-    /// The time of the message, if it gives a login its address. A later one replaces the address.
+    /// The time of the message, if it gives a login its address or phone, as a later one can again.
     pub identified_at: Option<Moment>,
 }

@@ -80,7 +80,7 @@ pub struct Evidence {
     pub first_names: BTreeMap<String, BTreeSet<Day>>,
     /// The birth dates in its messages (`YYYY-MM-DD`), with their days.
     pub birth_dates: BTreeMap<String, BTreeSet<Day>>,
-    /// The time of the latest message that gave its login the address.
+    /// The time of the latest message that gave its login the address or phone.
     pub identified_at: Option<Moment>,
 }
 

@@ -14,7 +14,7 @@ const DAYS_MAX: usize = 64;
 
 type DaysByAsset = BTreeMap<KeyId, BTreeSet<Day>>;
 
-/// Those days by device or browser, unless the login was given the address of its holder there, too.
+/// Those days by device or browser, unless the login was given the contacts of its holder there, too.
 /// A phone or card of the holder has the days on which it was given with the name of another.
 pub(super) fn of<E>(
     graph: &Graph<'_, E>,
@@ -33,16 +33,14 @@ pub(super) fn of<E>(
         let vertices = graph.vertices_of(&evidence);
         let given = evidence.first_names.iter().chain(&evidence.birth_dates);
         let of_others = given.filter(|(value, _)| traits.contains(&ValueId::of(value)));
-        let has_other_address = vertices
-            .iter()
-            .any(|(vertex, rank)| rules.is_mailbox(*rank) && foreign.contains(vertex));
+        let is_for_another = vertices.iter().any(|(vertex, _)| foreign.contains(vertex));
         for (asset, rank) in vertices.iter().filter(|(_, rank)| !rules.names_people(*rank)) {
             if rules.is_contact(*rank) && !foreign.contains(asset) {
                 lent.entry(*asset)
                     .or_default()
                     .extend(of_others.clone().flat_map(|(_, days)| days));
             } else if rules.is_device(*rank) && evidence.identified_at.is_some() {
-                let days = if has_other_address { &mut lent } else { &mut own };
+                let days = if is_for_another { &mut lent } else { &mut own };
                 days.entry(*asset).or_default().extend(&evidence.days);
             }
         }

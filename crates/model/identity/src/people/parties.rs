@@ -23,7 +23,7 @@ pub(super) struct Party<'a> {
     pub(super) unnamed_days: BTreeSet<Day>,
     /// The devices and browsers on which a mailbox was given.
     pub(super) devices: BTreeSet<IdentifierId>,
-    /// The latest message that gave the login one of its mailboxes.
+    /// The latest message that gave the login one of its contacts.
     pub(super) identified_at: Option<Moment>,
 }
 

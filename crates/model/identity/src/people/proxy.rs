@@ -202,8 +202,8 @@ impl<'a> Usage<'a> {
             let devices = evidence.identifiers.iter().filter(|one| rules.is_device(one.rank));
             // A last name alone is that of the whole family.
             let names = evidence.first_names.iter().filter(|(name, _)| PersonName::has_first(name));
+            party.identified_at = evidence.identified_at;
             if !party.mailboxes.is_empty() {
-                party.identified_at = evidence.identified_at;
                 party.devices.extend(devices.clone().map(|device| device.id));
                 let is_unnamed =
                     |day: &&Day| !evidence.first_names.values().any(|days| days.contains(day));

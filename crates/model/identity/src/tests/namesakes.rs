@@ -180,6 +180,7 @@ fn an_address_that_was_replaced_on_its_only_day_is_not_hers() {
 fn a_login_that_was_identified_as_two_people_keeps_a_holder() {
     let world = told("see u1 e1 @5 +1 anna \n see u1 e2 @5 +2 ben \n see u1 @5");
     assert_eq!(world.profiles(), "e1 | u1 e2");
+    assert_eq!(told("see u1 p1 @5 +1 anna \n see u1 p2 @5 +2 ben").profiles(), "p1 | u1 p2");
     // An app has kept the traits of its previous user, whichever came first.
     for (stray, own) in [(1, 2), (2, 1)] {
         let world = told(&format!(

@@ -48,18 +48,25 @@ pub fn of(interaction: &Interaction, trust: Trust) -> Contribution {
         day: Day(day.0),
         first_name: comparable_name(&traits),
         birth_date: birth_date(&traits),
-        identified_at: gives_address(interaction).then(|| {
-            Moment(interaction.time.0, u64::from_be_bytes(interaction.sequence.to_bytes()))
-        }),
+        identified_at: identified_at(interaction, of_context.as_ref()),
     }
 }
 
-/// Whether a message sets the address of a login. Other messages have no time in the evidence, so
-/// that a further one of the same day leaves it unchanged.
-fn gives_address(interaction: &Interaction) -> bool {
-    interaction.kind == Kind::Identify
-        && interaction.traits.contains_key("email")
-        && interaction.identifiers.iter().any(|one| one.namespace.as_str() == "user_id")
+/// The time of a message that sets the address or the phone of a login. Other messages have none,
+/// so that a further one of the same day leaves the evidence unchanged.
+fn identified_at(interaction: &Interaction, of_context: Option<&Traits>) -> Option<Moment> {
+    let stated = if interaction.states_in_context() { of_context? } else { &interaction.traits };
+    let gives_contact = interaction.kind == Kind::Identify
+        && text(&[stated], &["email", "phone"]).is_some()
+        && interaction.identifiers.iter().any(|one| one.namespace.as_str() == "user_id");
+    // Neither the rows of a table nor two messages that state one time replace each other.
+    gives_contact.then(|| match interaction.message_id.is(MessageId::LINE) {
+        true => Moment(interaction.time.day().start().0, 0),
+        false => Moment(
+            interaction.time.0,
+            u64::from_be_bytes(interaction.sequence.instant().to_bytes()),
+        ),
+    })
 }
 
 /// The traits in the context. Those of the message take precedence.
