@@ -101,6 +101,7 @@ SELECT p, case_id id, bool_or(e ~ 'Ticket.*') is_ticket, min(x->>'topic') topic,
     coalesce(replied, clock()) - opened > hrs(2) late,
     coalesce(replied, if(late, hrs(clock() // hrs(1) + 1), NULL)) - opened waited,
     if(arg_max(e, t) ~ '.*(Ended|Solved)', updated, NULL) closed,
+    min(t) FILTER (e ~ '.*Solved') solved,
     max(t) FILTER (e ~ '.*Reopened') reopened, coalesce(closed, reopened) ended,
     bool_or(side = 'bot') has_bot,
     greatest(count(DISTINCT x->>'agent_id') + has_bot::INT - 1, 0) handovers,
@@ -118,8 +119,8 @@ SELECT p, min(t) opened, nullif(max(t), opened) closed, arg_min(place, t) place,
     min(ms(x->>'due_at')) due, min(x->>'from') side
 FROM events WHERE e ~ '(Promise|Feedback).*' GROUP BY p, x->>'promise_id', x->>'feedback_id';
 
--- The answers that are not replaced, also those without a valid score.
-CREATE TABLE responses AS
+-- All answers, also those without a valid score, each with the time at which it was replaced.
+CREATE TABLE versions AS
 WITH given AS (SELECT *, coalesce(x->>'survey', 'review') survey,
         coalesce(x->>'score', x->>'rating')::INT score, coalesce(x->>'scale', '1-5') scale,
         split_part(scale, '-', 1)::INT low, split_part(scale, '-', 2)::INT high,
@@ -128,23 +129,26 @@ WITH given AS (SELECT *, coalesce(x->>'survey', 'review') survey,
         (SELECT max(t) FROM events WHERE p = a.p AND e = 'Survey Sent' AND t <= a.t
             AND (x->>'survey') = (a.x->>'survey')) asked
         FROM events a WHERE e IN ('Survey Answered', 'Product Reviewed')),
-    dropped AS (SELECT if(a.is_valid AND NOT b.is_valid, b.m, a.m) m
+    dropped AS (SELECT if(a.is_valid AND NOT b.is_valid, b.m, a.m) m, b.t
         FROM given a JOIN given b USING (p, survey)
         WHERE a.t < b.t AND a.about IS NOT DISTINCT FROM b.about AND (a.about IS NOT NULL
             OR (a.place.touchpoint = b.place.touchpoint AND a.asked IS NOT DISTINCT FROM b.asked
                 AND b.t - a.t <= if(a.t - a.asked <= days(30), days(30), hrs(1)))))
-FROM given ANTI JOIN dropped USING (m);
+SELECT *, (SELECT min(t) FROM dropped WHERE m = given.m) replaced,
+    CASE survey WHEN 'nps' THEN if(score >= 9, 'promoter', if(score <= 6, 'detractor', 'passive'))
+        WHEN 'ces' THEN if(score >= 5, 'easy', if(score <= 3, 'difficult', 'neutral'))
+        ELSE if(score >= high - 1, 'satisfied', if(score <= low + 1, 'dissatisfied', 'neutral'))
+    END AS class
+FROM given;
+
+CREATE TABLE responses AS FROM versions WHERE replaced IS NULL;
 
 DELETE FROM events
 WHERE e IN ('Survey Answered', 'Product Reviewed') AND m NOT IN (SELECT m FROM responses);
 
 CREATE TABLE answers AS
-SELECT a.p, m, t, case_id, survey, score, scale, high,
-    {channel: channel, agent: c.place.agent, touchpoint: a.place.touchpoint} place,
-    CASE survey WHEN 'nps' THEN if(score >= 9, 'promoter', if(score <= 6, 'detractor', 'passive'))
-        WHEN 'ces' THEN if(score >= 5, 'easy', if(score <= 3, 'difficult', 'neutral'))
-        ELSE if(score >= high - 1, 'satisfied', if(score <= low + 1, 'dissatisfied', 'neutral'))
-    END AS class
+SELECT a.p, m, t, case_id, survey, score, scale, high, class,
+    {channel: channel, agent: c.place.agent, touchpoint: a.place.touchpoint} place
 FROM responses a LEFT JOIN cases c ON c.id = case_id WHERE is_valid;
 
 -- The unanswered surveys are a stack. A survey is answered once the stack is lower than with it.
@@ -203,25 +207,50 @@ CREATE TABLE bad AS
 SELECT p, max(t) t FROM signals GROUP BY p, d, began
 QUALIFY began IS NOT NULL OR count(*) OVER (PARTITION BY p, d) = 1;
 
+-- The periods in which the same orders of a customer have counted.
+CREATE TABLE buying AS
+WITH effects AS (SELECT p, id, placed, t, max(effect) effect FROM ledger
+        WHERE placed IS NOT NULL AND effect IS NOT NULL GROUP BY ALL),
+    counting AS (SELECT p, placed, t, lead(t) OVER (PARTITION BY p, id, placed ORDER BY t) ends
+        FROM effects QUALIFY effect = 'counts'),
+    instants AS (SELECT p, t since FROM effects UNION SELECT p, 0 FROM messages)
+SELECT i.p, since, lead(since) OVER (PARTITION BY i.p ORDER BY since) till, count(placed) k,
+    max(placed) last_order
+FROM instants i LEFT JOIN counting c ON c.p = i.p AND t <= since AND coalesce(since < ends, true)
+GROUP BY i.p, since;
+
+-- The periods in which a recommendation has had no bad experience after it.
+CREATE TABLE advocating AS
+WITH praise AS (SELECT p, t, least(replaced, start_of(date_of(t) + 180)) ends
+        FROM (SELECT p, t, NULL replaced FROM events WHERE e = 'Invite Sent'
+            UNION ALL SELECT p, t, replaced FROM versions WHERE is_valid AND class = 'promoter')),
+    harm AS (SELECT p, t, NULL ends FROM signals UNION ALL SELECT p, t, replaced FROM versions
+        WHERE is_valid AND class IN ('detractor', 'dissatisfied')),
+    instants AS (SELECT DISTINCT p, unnest([t, ends]) since FROM (FROM praise UNION FROM harm)),
+    periods AS (SELECT p, since, lead(since) OVER (PARTITION BY p ORDER BY since) till
+        FROM instants WHERE since IS NOT NULL),
+    praised AS (SELECT p, since, till, max(t) latest FROM periods JOIN praise USING (p)
+        WHERE t <= since AND since < ends GROUP BY ALL)
+SELECT p, since, till FROM praised a WHERE NOT EXISTS (FROM harm
+    WHERE p = a.p AND t BETWEEN latest AND since AND coalesce(since < ends, true));
+
 -- The periods in which the condition of a stage holds. The highest rank is the stage.
 CREATE TABLE spans AS
-WITH praise AS (SELECT p, t FROM events WHERE e = 'Invite Sent'
-        UNION ALL SELECT p, t FROM answers WHERE class = 'promoter'),
-    comebacks AS (SELECT p, t, false is_start FROM orders
-        UNION ALL SELECT p, t, true FROM events WHERE e ~ 'Subscription (Started|Resumed)')
+WITH left_off AS (SELECT p, t, (SELECT min(t) FROM events
+            WHERE p = c.p AND t >= c.t AND e ~ 'Subscription (Started|Resumed)') returned
+        FROM events c WHERE e IN ('Subscription Cancelled', 'Account Deleted'))
 SELECT p, 0 rank, 'awareness' stage, min(t) since, NULL::BIGINT till FROM messages GROUP BY p
 UNION ALL SELECT p, 1, 'consideration', lead(t, 2) OVER (PARTITION BY p ORDER BY t),
     start_of(date_of(t) + 30) FROM events WHERE e = 'Product Viewed'
-UNION ALL SELECT p, 2, 'purchase', min(t), NULL FROM orders GROUP BY p
-UNION ALL SELECT p, 3, 'retention', min(t, 2)[2], NULL FROM orders GROUP BY p
-UNION ALL SELECT p, 4, 'advocacy', t, least(start_of(date_of(t) + 180),
-    (SELECT min(t) FROM signals WHERE p = a.p AND t >= a.t)) FROM praise a
-UNION ALL SELECT p, 5, 'lapsed', start_of(date_of(t) + 180),
-    lead(t) OVER (PARTITION BY p ORDER BY t) FROM orders
-UNION ALL SELECT p, 6, 'cancelled', t,
-    (SELECT min(t) FROM comebacks WHERE p = c.p AND (t > c.t OR is_start AND t = c.t))
-    FROM events c WHERE e IN ('Subscription Cancelled', 'Account Deleted')
-UNION ALL SELECT p, 7, 'support', opened, closed FROM cases WHERE is_ticket
+UNION ALL SELECT p, 2, 'purchase', since, till FROM buying WHERE k >= 1
+UNION ALL SELECT p, 3, 'retention', since, till FROM buying WHERE k >= 2
+UNION ALL SELECT p, 4, 'advocacy', since, till FROM advocating
+UNION ALL SELECT p, 5, 'lapsed', greatest(since, start_of(date_of(last_order) + 180)), till
+    FROM buying WHERE k >= 1
+UNION ALL SELECT p, 6, 'cancelled', greatest(since, t), least(till, returned)
+    FROM left_off JOIN buying USING (p) WHERE coalesce(last_order <= t, true)
+UNION ALL SELECT p, 7, 'support', opened, solved FROM cases WHERE is_ticket
+UNION ALL SELECT p, 7, 'support', reopened, closed FROM cases WHERE reopened IS NOT NULL
 UNION ALL SELECT p, 7, 'support', asked, least(answered, start_of(date_of(asked) + 30))
     FROM requests;
 
