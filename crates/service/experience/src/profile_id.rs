@@ -30,9 +30,25 @@ pub(crate) fn successor(
     context: &ReadContext<'_>,
     id: ProfileId,
 ) -> Result<Option<ProfileView>, Error> {
+    Ok(match destination(context, id)? {
+        Destination::Customer(view) => Some(*view),
+        Destination::Shared | Destination::Nobody => None,
+    })
+}
+
+/// The end to which a profile id leads.
+pub(crate) enum Destination {
+    Customer(Box<ProfileView>),
+    /// Its identifier is that of several customers, or of each on other days.
+    Shared,
+    Nobody,
+}
+
+pub(crate) fn destination(context: &ReadContext<'_>, id: ProfileId) -> Result<Destination, Error> {
     match context.profile_with_claims(&ProfileKey::Profile(id.to_string())) {
-        Err(Error::Refused { .. } | Error::Shared { .. }) => Ok(None),
-        found => found.map(Some),
+        Err(Error::Shared { .. }) => Ok(Destination::Shared),
+        Err(Error::Refused { .. }) => Ok(Destination::Nobody),
+        found => found.map(|view| Destination::Customer(Box::new(view))),
     }
 }
 

@@ -17,7 +17,9 @@ use crate::Segments;
 use crate::evaluator::backlog::Waiting;
 use crate::evaluator::cause::Lineage;
 use crate::evaluator::standing::{Comparison, Cover, Present};
-use crate::profile_id::{is_of_identity, standings_of, stored, successor};
+use crate::profile_id::{
+    Destination, destination, is_of_identity, standings_of, stored, successor,
+};
 
 /// The earlier ids of a customer with an open entry. A further one gets its exit at once.
 const MERGED_MAX: usize = 256;
@@ -179,11 +181,12 @@ impl<'a> Differences<'a> {
             if open.is_empty() && !is_listed {
                 continue;
             }
-            match successor(self.context, ProfileId(stored(other)))? {
-                Some(view) if view.canonical == id => cover.segments.extend(open),
-                Some(_) if self.is_unsettled(id)? => return Ok(None),
-                Some(_) => cover.has_parted |= is_listed,
-                None => {}
+            match destination(self.context, ProfileId(stored(other)))? {
+                Destination::Customer(view) if view.canonical == id => cover.segments.extend(open),
+                // An id ends only through maintenance, which fires no entry.
+                Destination::Nobody => {}
+                _ if self.is_unsettled(id)? => return Ok(None),
+                Destination::Customer(_) | Destination::Shared => cover.has_parted |= is_listed,
             }
         }
         Ok(Some(cover))

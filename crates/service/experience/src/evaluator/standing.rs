@@ -31,7 +31,7 @@ pub(crate) enum Present<'a> {
 pub(crate) struct Cover {
     /// The segments in which such an id still leads to the customer.
     pub(crate) segments: BTreeSet<u32>,
-    /// Whether such an id has gone to another customer since the last comparison.
+    /// Whether such an id has gone to another customer, or to several, since the last comparison.
     pub(crate) has_parted: bool,
 }
 

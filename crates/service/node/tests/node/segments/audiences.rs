@@ -1,5 +1,7 @@
 //! The audience of a trigger follows consents and merges, and each entry gets its exit.
 
+use std::collections::BTreeSet;
+
 use acquaint_api::Service;
 use acquaint_node::{NodeService, Timestamp};
 use serde_json::{Value, json};
@@ -150,6 +152,32 @@ async fn each_member_has_one_entry_after_a_split() {
             shop.send(&users.map(|user| tier(user, "tin"))).await;
             assert_eq!(triggers(&mut shop).await, expected("exited"), "{early:?}");
         }
+        shop.node.shutdown().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_former_owner_of_a_browser_gets_an_entry_of_their_own() {
+    // The browser is shared within a day, or passes on after many.
+    for days in [0, 40] {
+        let mut shop = Shop::new().await;
+        shop.put("gold", gold(json!({"backfill": true}))).await.unwrap();
+        let visit = |user: Option<&str>, days_ago: i64, traits| {
+            let time = Timestamp(now() - days_ago * 24 * HOUR).to_string();
+            json!({"type": "identify", "anonymousId": "tablet", "userId": user, "timestamp": time,
+                "traits": traits})
+        };
+        shop.send(&[visit(None, days, json!({"tier": "gold"}))]).await;
+        shop.send(&[visit(Some("ada"), days, json!({"tier": "gold"}))]).await;
+        let mut open = BTreeSet::from_iter(triggers(&mut shop).await.into_iter().map(|one| one.0));
+        assert!(open.len() == 1 && !open.contains(&shop.id("ada").await), "{open:?}");
+
+        shop.send(&[visit(Some("bob"), 0, json!({"tier": "tin"}))]).await;
+        for (id, kind) in triggers(&mut shop).await {
+            assert!(if kind == "entered" { open.insert(id) } else { open.remove(&id) }, "{days}");
+        }
+        assert!(open.contains(&shop.id("ada").await), "{days}: {open:?}");
+        assert_eq!(open, shop.members("gold").await, "{days}");
         shop.node.shutdown().await;
     }
 }
