@@ -6,7 +6,8 @@
 //!
 //! - A token has the last rank so far, and a checksum of all shown entries. It is the same on all
 //!   nodes.
-//! - A node keeps the entries of each page under that checksum, so a page costs what it shows.
+//! - A node keeps the entries of each page under that checksum, so a first page costs what it
+//!   shows. A later one collects the earlier entries, beside its pass over all matches.
 //! - A node that lacks them takes the entries up to that rank for the shown ones. If their checksum
 //!   differs, the list has changed, and the page is an error.
 
