@@ -32,8 +32,20 @@ impl ReadContext<'_> {
     pub fn note_shown(&self, view: &ProfileView) {
         if let Some(trail) = &self.trail {
             let parts = extent(&self.workspace.namespaces, view);
-            trail.note_shown(view, parts.iter().map(ShownPart::from).collect());
+            let parts = parts.iter().map(ShownPart::from).chain(self.bare_mailboxes(view));
+            trail.note_shown(view, parts.collect());
         }
+    }
+
+    /// The mailboxes of a profile that have no interactions of their own.
+    ///
+    /// An address is the data of its owner, also if it came in another person's message. A phone is
+    /// left out, because its next owner has no part in the reads about the former one.
+    fn bare_mailboxes(&self, view: &ProfileView) -> Vec<ShownPart> {
+        let mailboxes = view.members.iter().filter(|one| self.namespace(one.rank.0) == "email");
+        let bare = mailboxes.flat_map(|one| &one.identifiers).filter(|one| !one.is_anchor);
+        let anchors = bare.map(|one| acquaint_profile::IdentifierId(one.id.0));
+        anchors.map(|anchor| ShownPart { anchor, strand: None, days: None }).collect()
     }
 
     /// The same by its profile id, which it returns.

@@ -70,6 +70,16 @@ impl Reads {
         caller: &Caller,
         read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
+        self.read_everything(caller, None, read).await
+    }
+
+    /// The same for a read whose caller records it.
+    pub async fn read_everything<T: Send + 'static>(
+        &self,
+        caller: &Caller,
+        trail: Option<Trail>,
+        read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
         let replica = Arc::clone(self.local.replica());
         let workspace = self.local.workspace(caller.workspace)?;
         let part_bytes_max = self.local.config().read.bytes_max / PART_OF_BUDGET;
@@ -79,7 +89,8 @@ impl Reads {
         let all = Disclosure::for_write(caller);
         let run = move |_| {
             let context = ReadContext::of_replica(&replica, &workspace, all, None, part_bytes_max)?;
-            read(&context.naming_sharers(names))
+            let context = context.naming_sharers(names).with_trail(trail);
+            read(&context).inspect(|_| context.complete_trail())
         };
         self.pool().run(caller.workspace, run).await
     }

@@ -23,7 +23,7 @@ mod turns;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Scope, now};
+use acquaint_access::{Action, Caller, Scope, Trail, now};
 use acquaint_api::erasure::{
     ErasedIdentifierBody, ErasureBody, ErasureMode, ErasurePreviewBody, ErasureRequest,
     ErasureStatus, ErasuresBody, ErasuresQuery,
@@ -56,12 +56,11 @@ impl Lifecycle {
     ) -> Result<ErasurePreviewBody, Error> {
         let (keys, ids) = self.keys_of(caller, request)?;
         let operation = Action::PreviewErasure.on("").about(ids);
-        let person = self
-            .audit
-            .audited_read(&without_reason(caller), operation, self.person(caller, keys))
-            .await?;
-        let Person { plan, names, unknown, lacks_revoked, time, claimants, .. } = person;
         let workspace = self.local.workspace(caller.workspace)?;
+        let reader = without_reason(caller);
+        let find = |trail| self.person(caller, keys, trail);
+        let person = self.audit.recorded_read(&reader, &workspace, operation, find).await?;
+        let Person { plan, names, unknown, lacks_revoked, time, claimants, .. } = person;
         let forgets = request.mode == ErasureMode::Forget
             || plan.own.values().any(|own| !own.is_suppressible);
         let mut exceptions = Vec::from_iter(claimants::exceptions(&claimants));
@@ -110,7 +109,7 @@ impl Lifecycle {
             if self.stored(workspace, id).await?.is_none() {
                 // Its time decides for ever which messages are from before it.
                 self.local.clock().check("begin an erasure")?;
-                let Person { plan, time, claimants, .. } = self.person(caller, keys).await?;
+                let Person { plan, time, claimants, .. } = self.person(caller, keys, None).await?;
                 let row = ErasureRow {
                     workspace,
                     id: id.to_owned(),
@@ -231,9 +230,14 @@ impl Lifecycle {
         Ok((keys, ids))
     }
 
-    async fn person(&self, caller: &Caller, keys: Vec<ProfileKey>) -> Result<Person, Error> {
+    async fn person(
+        &self,
+        caller: &Caller,
+        keys: Vec<ProfileKey>,
+        trail: Option<Trail>,
+    ) -> Result<Person, Error> {
         self.local.catch_up().await?;
-        let read = self.reads.read_for_write(caller, move |context| {
+        let read = self.reads.read_everything(caller, trail, move |context| {
             let mut person = Person::of(context, &keys)?;
             survey::of_request(context, &mut person)?;
             Ok(person)

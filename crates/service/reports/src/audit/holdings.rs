@@ -58,7 +58,7 @@ impl Holdings {
     }
 
     /// The ids under which the index has her records.
-    pub(super) fn indexed(&self) -> BTreeSet<IdentifierId> {
+    pub(crate) fn indexed(&self) -> BTreeSet<IdentifierId> {
         self.ids.iter().chain(self.parts.keys()).copied().collect()
     }
 

@@ -256,8 +256,9 @@ impl Export<'_, '_> {
         let of_profile =
             self.person.view.as_ref().map(|view| audit::Holdings::of(self.context, view));
         let holdings = of_profile.unwrap_or_default().with_ids(ids.iter().copied());
+        let own = holdings.indexed();
         audit::for_each_of(self.context, &holdings, &AuditFilters::default(), |time, row, _| {
-            let has_reason = !row.reason.is_empty() && row.indexed().is_subset(ids);
+            let has_reason = !row.reason.is_empty() && row.indexed().is_subset(&own);
             let (time, reason) = (time.to_string(), has_reason.then_some(row.reason));
             self.document.item(&SubjectAccessBody { time, action: row.action, reason })
         })

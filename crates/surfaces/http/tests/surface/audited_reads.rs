@@ -10,7 +10,7 @@ use crate::customer_tokens::{call, identify, read, token_for};
 use crate::{BASIC, Surface, TOKEN};
 
 const MOTHER: &str = "user_id:mother";
-const DAUGHTER: &str = "email:tess@example.com";
+const DAUGHTER: &str = "email:sunny04@example.com";
 const PHONE: &str = "+14155550101";
 
 impl Surface {
@@ -93,7 +93,7 @@ async fn with_mother() -> Surface {
 async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_one() {
     for cause in ["never_link", "block", "undo"] {
         let surface = with_mother().await;
-        let mut traits = json!({"name": "Mary Miller", "email": "tess@example.com"});
+        let mut traits = json!({"name": "Mary Miller", "email": "sunny04@example.com"});
         if cause != "undo" {
             // She never has a profile of her own.
             traits["phone"] = PHONE.into();
@@ -113,6 +113,8 @@ async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_o
         // The lookup above has put this answer into the cache.
         surface.read_for("cached", TOKEN, &format!("/v1/profiles/{MOTHER}")).await;
         surface.read_for("export", TOKEN, &format!("/v1/profiles/{MOTHER}/export")).await;
+        let preview = json!({"keys": [MOTHER]}).to_string();
+        assert_eq!(surface.ask("POST /v1/erasures/preview", TOKEN, preview).await.status, 200);
         surface.define_buyers(1).await;
         surface.read_for("list", TOKEN, "/v1/segments/buyers/members").await;
 
@@ -133,6 +135,8 @@ async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_o
         );
         let of_mother = ["after", "before", "before, by phone", "cached", "chat", "export", "list"];
         assert_eq!(surface.reasons_of(MOTHER).await, of_mother, "{cause}");
+        let previews = surface.audit(&format!("customer={DAUGHTER}&action=preview_erasure")).await;
+        assert_eq!(previews.len(), 1, "{cause}");
         let lists = surface.audit(&format!("customer={DAUGHTER}&action=read_members")).await;
         assert_eq!(
             (&lists[0]["shownAs"], &lists[0]["object"]),
@@ -141,6 +145,17 @@ async fn after_a_split_the_daughter_has_the_reads_from_the_time_when_they_were_o
         let all = json!(surface.audit("").await).to_string();
         assert!(!["example", "Miller", "5550101"].iter().any(|data| all.contains(data)), "{all}");
     }
+}
+
+#[tokio::test]
+async fn an_address_in_the_message_of_another_person_is_her_data() {
+    let surface = with_mother().await;
+    surface.batch(BASIC, &[identify("mother", "sunny04@example.com")]).await;
+    assert_eq!(surface.id_of(DAUGHTER).await, surface.id_of(MOTHER).await);
+    surface.read_for("together", TOKEN, &format!("/v1/profiles/{MOTHER}")).await;
+    surface.state_fact(json!({"kind": "never_link", "a": MOTHER, "b": DAUGHTER})).await;
+    assert_ne!(surface.id_of(DAUGHTER).await, surface.id_of(MOTHER).await);
+    assert_eq!(surface.reasons_of(DAUGHTER).await, ["together"]);
 }
 
 #[tokio::test]
