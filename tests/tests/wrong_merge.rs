@@ -171,7 +171,7 @@ async fn the_report_tells_who_saw_the_order_of_the_daughter() {
     assert_eq!(columns(&mother["doubtfulNotes"], &["text"]), json!([["Moves to Elm Street"]]));
     assert_eq!(columns(&mother["doubtfulConsents"], &["purpose"]), json!([["sms_marketing"]]));
 
-    let reads = columns(&found["reads"], &["surface", "askedFor", "count", "certain"]);
+    let reads = columns(&found["reads"], &["surface", "askedFor", "count", "byCustomer"]);
     let mut chats = reads.as_array().unwrap().clone();
     chats.retain(|read| read[0] == "customer_token");
     assert_eq!(chats, [json!(["customer_token", MOTHER, 1, true])], "{found}");
@@ -204,7 +204,7 @@ async fn command_and_console_show_a_report_that_verifies_as_a_receipt_does() {
     };
     let text = run(&format!("identity wrong-merge {DAUGHTER} --reason case-7"));
     let text = Vec::from_iter(text.split_whitespace()).join(" ");
-    for part in ["They were one profile", "orders L-1", "The customer user_id:eva, with a token"] {
+    for part in ["They were one profile", "orders L-1", "The customer user_id:eva, with the key"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     let audited = run(&format!("audit --customer {MOTHER} --action report_wrong_merge"));
@@ -362,6 +362,47 @@ async fn a_visit_that_went_to_the_wrong_customer_is_a_period_without_a_merge() {
     assert_eq!(columns(&found["periods"], &["merged"]), json!([[false]]), "{found}");
     let counts = [0, 1].map(|at| found["customers"][at]["shown"]["interactions"].clone());
     assert_eq!(counts, [json!(0), json!(1)]);
+    let of_tablet = report(&server, TOKEN, "a=user_id:eva&b=anonymous_id:tablet").await;
+    assert_eq!(of_tablet["periods"], found["periods"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_guest_whose_only_order_is_revoked_is_still_in_the_report() {
+    let server = Server::start(&OPTIONS).await;
+    let officer = officer(&server).await;
+    mother_signs_up(&server).await;
+    daughter_orders(&server).await;
+    chat(&server).await;
+    state(&server, json!({"kind": "revoke_message", "key": DAUGHTER, "message": "L-1"})).await;
+    assert_eq!(server.get(&format!("/v1/profiles/{DAUGHTER}")).await.0, 404);
+    for query in [BOTH, "a=user_id:eva"] {
+        let found = report(&server, &officer, query).await;
+        let daughter = &found["customers"][1];
+        assert_eq!(daughter["key"], DAUGHTER, "{found}");
+        assert_eq!(columns(&daughter["shown"]["orders"], &["id"]), json!([["L-1"]]));
+        assert!(found["reads"].to_string().contains("customer_token"), "{found}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_address_without_messages_and_a_note_without_a_customer_were_shown_too() {
+    let server = Server::start(&OPTIONS).await;
+    let officer = officer(&server).await;
+    let traits = json!({"email": "lena@example.com"});
+    send(&server, json!({"type": "identify", "userId": "eva", "traits": traits})).await;
+    let opened = json!({"type": "track", "event": "Ticket Opened", "userId": "eva",
+        "properties": {"ticket_id": "T-1"}});
+    let noted = json!({"type": "track", "event": "Note Added",
+        "properties": {"ticket_id": "T-1", "text": "Owes us money"}});
+    send(&server, opened).await;
+    send(&server, noted).await;
+    chat(&server).await;
+    state(&server, json!({"kind": "split", "key": DAUGHTER})).await;
+    let found = report(&server, &officer, BOTH).await;
+    let shown = [0, 1].map(|at| &found["customers"][at]["shown"]);
+    assert_eq!(columns(&shown[0]["notes"], &["text"]), json!([["Owes us money"]]));
+    assert_eq!(shown[1]["identifiers"], json!([DAUGHTER]));
+    assert!(found["reads"].to_string().contains("customer_token"), "{found}");
 }
 
 /// A report without the members that differ between two requests.

@@ -5,6 +5,8 @@ use utoipa::ToSchema;
 
 /// The start of every such token.
 pub const CUSTOMER_TOKEN_PREFIX: &str = "acqc_";
+/// The beginning of the id of such a token, which the audit log has.
+pub const CUSTOMER_TOKEN_ID_PREFIX: &str = "ct_";
 /// The key that stands for the customer of such a token.
 pub const OWN_KEY: &str = "me";
 /// The events in which such a token can state the words of its customer.

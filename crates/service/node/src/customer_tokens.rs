@@ -13,8 +13,8 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Confinement, Disclosure, Scope, Workspace, now};
 use acquaint_api::audit::Surface;
 use acquaint_api::keys::customer_tokens::{
-    CUSTOMER_TOKEN_PREFIX, CUSTOMER_TOKEN_SECONDS_DEFAULT, CUSTOMER_TOKEN_SECONDS_MAX,
-    CustomerTokenBody, CustomerTokenRequest,
+    CUSTOMER_TOKEN_ID_PREFIX, CUSTOMER_TOKEN_PREFIX, CUSTOMER_TOKEN_SECONDS_DEFAULT,
+    CUSTOMER_TOKEN_SECONDS_MAX, CustomerTokenBody, CustomerTokenRequest,
 };
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_customer_view::profile_key;
@@ -237,7 +237,7 @@ impl Grant {
 
 fn token_id(nonce: [u8; NONCE_LEN]) -> String {
     let mut id = String::with_capacity(3 + 2 * NONCE_LEN);
-    id.push_str("ct_");
+    id.push_str(CUSTOMER_TOKEN_ID_PREFIX);
     HEXLOWER.encode_append(&nonce, &mut id);
     id
 }

@@ -204,9 +204,11 @@ pub struct ExposingReadBody {
     /// The segment or other object of a list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub object: Option<String>,
-    /// The `key` of the customer whom the reader asked for. With a customer token, it is the reader.
+    /// The `key` of the customer whom the reader asked for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asked_for: Option<String>,
+    /// Whether the reader is that customer herself: with a token for one customer, or on her page.
+    pub by_customer: bool,
     /// The number of reads.
     pub count: u64,
     /// The time of the first one.

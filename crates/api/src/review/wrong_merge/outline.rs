@@ -7,7 +7,6 @@ use super::{
     ExposingTriggerBody, ExposingWebhookBody, ExposureCauseBody, ExposurePeriodBody,
     WrongMergeBody,
 };
-use crate::audit::Surface;
 use crate::profiles::{FactBody, FactStatement};
 
 /// The names in one sentence, at most. The JSON has the others.
@@ -138,18 +137,17 @@ fn shown(customer: &ExposedCustomerBody) -> Vec<String> {
 fn read(read: &ExposingReadBody, report: &WrongMergeBody, time: Clock<'_>) -> String {
     let key = literal(&read.key);
     let asked_for = read.asked_for.as_deref();
-    let reader = match (read.surface, asked_for) {
-        (Surface::CustomerToken, Some(customer)) => {
-            format!("The customer {}, with a token of {key}", literal(customer))
-        }
-        (Surface::CustomerToken, None) => format!("A customer, with a token of {key}"),
-        (surface, _) => format!("The key {key}, through {}", literal(surface.as_str())),
+    let reader = match (read.by_customer, asked_for) {
+        (true, Some(customer)) => format!("The customer {}, with the key {key}", literal(customer)),
+        (true, None) => format!("A customer, with the key {key}"),
+        (false, _) => format!("The key {key}"),
     };
     let object = read.object.as_ref().map(|object| format!(" of {}", literal(object)));
     let (first, last) = (time(&read.first), time(&read.last));
     let when = if first == last { format!("at {first}") } else { format!("{first} to {last}") };
     let mut sentence = format!(
-        "{reader}: {}{}, {}, {when}.",
+        "{reader}, through {}: {}{}, {}, {when}.",
+        literal(read.surface.as_str()),
         literal(&read.action),
         object.unwrap_or_default(),
         counted(read.count, "time")

@@ -113,10 +113,14 @@ pub(crate) fn for_each_of(
 /// Visits the records in which one profile showed data of both customers, with the id of this
 /// profile. The id is `None` if a record cannot tell: it is that of an export of all customers, is
 /// incomplete, or is that of an earlier release and names one of the two.
+///
+/// A record knows only interactions. `was_mixed` tells whether a profile had both at a time, also
+/// if all that it had of one was an address.
 pub(crate) fn shown_together(
     context: &ReadContext<'_>,
     [first, second]: &[Holdings; 2],
     filters: &AuditFilters,
+    was_mixed: impl Fn(IdentifierId, Timestamp) -> bool,
     mut visit: impl FnMut(Timestamp, &AuditRow, Option<IdentifierId>) -> Result<(), Ended>,
 ) -> Result<(), Ended> {
     let mut ids = first.indexed();
@@ -125,7 +129,10 @@ pub(crate) fn shown_together(
     for_each(context, &parts, filters, |time, row| {
         let of_first = first.shown_as(context, time, &row)?;
         let of_second = second.shown_as(context, time, &row)?;
-        if let Some(both) = of_first.into_iter().find(|id| of_second.contains(id)) {
+        let has_both = |id: &&IdentifierId| {
+            of_first.contains(id) && of_second.contains(id) || was_mixed(**id, time)
+        };
+        if let Some(&both) = of_first.iter().chain(&of_second).find(has_both) {
             return visit(time, &row, Some(both));
         }
         let Some(action) = Action::named(&row.action) else { return Ok(()) };

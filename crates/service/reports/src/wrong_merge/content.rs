@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_api::review::wrong_merge::{
     ExposedConsentBody, ExposedCustomerBody, ExposedDataBody, ExposedItemBody, ExposedNoteBody,
 };
-use acquaint_customer_view::{ReadContext, profile_id};
+use acquaint_customer_view::{Part, ReadContext, profile_id};
 use acquaint_error::Error;
 use acquaint_identity::{Member, ProfileView};
 use acquaint_profile::reading::{CONVERSATION_IDS, ORDER_IDS, Reading, Role, WORDS};
@@ -20,6 +20,8 @@ use acquaint_query::customer_name;
 use super::gaps::Gaps;
 use super::history::{History, ids};
 use super::inputs::Inputs;
+use crate::export::chunks::Ended;
+use crate::subject::for_each_interaction;
 
 /// The characters of a note that a report has.
 const NOTE_CHARS_MAX: usize = 160;
@@ -70,12 +72,19 @@ pub(super) fn customers(
             }
             Ok(())
         })?;
-        let folded = context.apart(|| context.fold(view))?;
+        let mut name = None;
+        // A person whose messages are all revoked has no profile to fold.
+        if context.resolve(|resolver| resolver.resolve(view.canonical))?.is_some() {
+            let folded = context.apart(|| context.fold(view))?;
+            name = customer_name(&folded.profile, &context.disclosed_apart());
+            let steps = || add_steps(context, &folded.parts, history, &mut shown);
+            gaps.bounded(context, "messages", steps)?;
+        }
         let identifiers = shown_identifiers(context, views, place, history);
         bodies.push(ExposedCustomerBody {
             profile_id: profile_id(view.canonical),
-            key: key(context, view)?,
-            name: customer_name(&folded.profile, &context.disclosed_apart()),
+            key: key(context, view),
+            name,
             shown: shown.into_body(identifiers, gaps),
             doubtful_notes: gaps.listed("notes", doubtful.notes),
             doubtful_consents: gaps
@@ -86,9 +95,31 @@ pub(super) fn customers(
 }
 
 /// The identifier by which a report names a customer.
-pub(super) fn key(context: &ReadContext<'_>, view: &ProfileView) -> Result<String, Error> {
-    let vertex = context.resolve(|resolver| resolver.resolve(view.canonical))?;
-    context.name(vertex.unwrap_or(view.root))
+pub(super) fn key(context: &ReadContext<'_>, view: &ProfileView) -> String {
+    let has_id = |member: &&Member| member.identifiers.iter().any(|one| one.id == view.canonical);
+    match view.members.iter().find(has_id) {
+        Some(member) => context.label(member.vertex, member.rank, &member.key),
+        None => profile_id(view.canonical),
+    }
+}
+
+/// Adds the steps of a customer's orders and tickets that name nobody, such as a note under the id
+/// of a ticket. They are no evidence, so the replay lacks them. A common profile had them all.
+fn add_steps(
+    context: &ReadContext<'_>,
+    parts: &[Part],
+    history: &History,
+    shown: &mut Content,
+) -> Result<(), Ended> {
+    let of_things = Vec::from_iter(parts.iter().filter(|part| part.is_thing).cloned());
+    for_each_interaction(context, &of_things, |step| {
+        let mut merges = history.periods.iter().filter(|period| period.is_merged);
+        let first = merges.find(|one| one.ended.is_none_or(|(until, _)| step.received < until));
+        if let Some(period) = first {
+            shown.add(context, step, period.since.max(step.received));
+        }
+        Ok(())
+    })
 }
 
 /// Whether a message of a customer can have been meant for the other.

@@ -83,13 +83,19 @@ impl History {
             open: BTreeMap::new(),
             history: Self { owners: owners.collect(), ..Self::default() },
         };
-        for (time, event) in events(inputs, epochs) {
-            replay.advance(time, event);
+        for moment in events(inputs, epochs).chunk_by(|a, b| a.0 == b.0) {
+            moment.iter().for_each(|(time, event)| replay.advance(*time, *event));
+            replay.note_departures(moment[0].0);
         }
         let differs = replay.customers.iter().zip(views).any(|(customer, view)| {
-            !matches!(&customer.profiles[..], [(last, _)] if ids(last) == ids(view))
+            customer.profiles.iter().any(|(last, _)| ids(last) != ids(view))
         });
         Self { differs, ..replay.history }
+    }
+
+    /// Whether a profile id had data of both customers at a time.
+    pub(super) fn was_mixed(&self, profile: IdentifierId, time: Timestamp) -> bool {
+        self.stretches.iter().any(|stretch| stretch.profile == profile && stretch.covers(time))
     }
 
     /// Whether a period has any time from the first to the last one.
@@ -125,13 +131,23 @@ struct Customer<'a> {
     persons: Vec<&'a Member>,
     /// Her profiles at this moment. There are several before her own identifiers have met.
     profiles: Vec<(ProfileView, Vec<Part>)>,
+    /// Whether they have changed within this millisecond.
+    has_changed: bool,
+    /// Their identifiers before it.
+    earlier_ids: BTreeSet<IdentifierId>,
     /// Her messages so far, by anchor and day.
     messages: BTreeMap<(IdentifierId, Day), Vec<usize>>,
 }
 
 impl<'a> Customer<'a> {
     fn of(view: &'a ProfileView, rules: &Rules) -> Self {
-        Self { persons: persons(view, rules), profiles: Vec::new(), messages: BTreeMap::new() }
+        Self {
+            persons: persons(view, rules),
+            profiles: Vec::new(),
+            has_changed: false,
+            earlier_ids: BTreeSet::new(),
+            messages: BTreeMap::new(),
+        }
     }
 
     /// The vertices of her person. Each epoch has its own matching keys.
@@ -169,7 +185,7 @@ struct Replay<'a> {
 
 impl Replay<'_> {
     fn advance(&mut self, time: Timestamp, event: Event) {
-        let has_changed = self.graph.apply(event) && self.look_up(time);
+        let has_changed = self.graph.apply(event) && self.look_up();
         let arrived = match event {
             Event::Message(at) => self.history.owners[at].map(|owner| (owner, at)),
             _ => None,
@@ -195,8 +211,18 @@ impl Replay<'_> {
         }
     }
 
+    /// Notes the identifiers that have left, at the end of a millisecond.
+    fn note_departures(&mut self, time: Timestamp) {
+        for customer in self.customers.iter_mut().filter(|customer| customer.has_changed) {
+            let now = BTreeSet::from_iter(customer.profiles.iter().flat_map(|(view, _)| ids(view)));
+            self.history.left.extend(customer.earlier_ids.difference(&now).map(|id| (*id, time)));
+            customer.earlier_ids = now;
+            customer.has_changed = false;
+        }
+    }
+
     /// Reads the profiles of the customers again. Returns whether any has changed.
-    fn look_up(&mut self, time: Timestamp) -> bool {
+    fn look_up(&mut self) -> bool {
         let mut has_changed = false;
         for customer in &mut self.customers {
             let mut views: Vec<ProfileView> = Vec::new();
@@ -211,14 +237,12 @@ impl Replay<'_> {
             if customer.profiles.iter().map(|(view, _)| view).eq(&views) {
                 continue;
             }
-            let now = BTreeSet::from_iter(views.iter().flat_map(ids));
-            let before = customer.profiles.iter().flat_map(|(view, _)| ids(view));
-            self.history.left.extend(before.filter(|id| !now.contains(id)).map(|id| (id, time)));
             let with_parts = |view: ProfileView| {
                 let parts = extent(self.namespaces, &view);
                 (view, parts)
             };
             customer.profiles = views.into_iter().map(with_parts).collect();
+            customer.has_changed = true;
             has_changed = true;
         }
         has_changed

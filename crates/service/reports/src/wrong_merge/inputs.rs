@@ -9,12 +9,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_api::review::wrong_merge::ReportGap;
 use acquaint_customer_view::timeline::Merge;
 use acquaint_customer_view::{Part, ReadContext, TimelineOptions, TimelinePosition, astray};
 use acquaint_error::Error;
 use acquaint_identity::{
-    Contribution, Evidence, EvidenceIdentifier, FactRow, KeyId, ProfileView, Reader, RowKey,
-    RowPrefix, RowValue, Source, Statement,
+    Contribution, Evidence, EvidenceIdentifier, FactRow, KeyId, Member, MemberIdentifier,
+    ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source, Statement,
 };
 use acquaint_profile::{IdentifierId, Interaction, MessageId, StrandId, Strength, Timestamp};
 use acquaint_storage::row::{InteractionRow, StrandRow};
@@ -34,6 +35,9 @@ const FOREIGN_STRANDS_MAX: usize = 256;
 const ROUNDS: usize = 3;
 /// The rows or keys in one read.
 const PAGE_ROWS: usize = 64;
+
+const HUB: &str = "They have used an identifier of very many people, such as a till, and only some of \
+    its messages were replayed. A period that began through it can be too long, or wrong.";
 
 /// An anchor, and a strand under it.
 pub(super) type Place = (IdentifierId, StrandId);
@@ -76,6 +80,8 @@ pub(super) struct Inputs {
     pub(super) strands: BTreeMap<Place, Vec<EvidenceIdentifier>>,
     /// The facts about them, undone ones included.
     pub(super) facts: Vec<FactRow>,
+    /// Whether only a part of the strands of some vertex is among them.
+    has_hub: bool,
 }
 
 /// The facts of the workspace, with the ways between vertices that only they know.
@@ -83,6 +89,8 @@ pub(super) struct Inputs {
 pub(super) struct Facts {
     rows: Vec<FactRow>,
     revoked: BTreeMap<KeyId, BTreeSet<Place>>,
+    /// The identifiers of the revoked strands, and whether each is the anchor of one.
+    revoked_identifiers: BTreeMap<IdentifierId, (EvidenceIdentifier, bool)>,
     must_links: BTreeMap<KeyId, BTreeSet<KeyId>>,
 }
 
@@ -138,7 +146,33 @@ impl Facts {
     fn add_revoked(&mut self, context: &ReadContext<'_>, place: Place, of: &[EvidenceIdentifier]) {
         for identifier in of {
             self.revoked.entry(vertex(context, identifier)).or_default().insert(place);
+            let id = IdentifierId(identifier.id.0);
+            let known = self.revoked_identifiers.entry(id);
+            known.or_insert_with(|| (identifier.clone(), false)).1 |= id == place.0;
         }
+    }
+
+    /// The profile that an identifier of revoked messages would have alone. If a guest's only order
+    /// is revoked, the graph no longer knows her, but her data was shown all the same.
+    pub(super) fn revoked_profile(
+        &self,
+        context: &ReadContext<'_>,
+        id: IdentifierId,
+    ) -> Option<ProfileView> {
+        let (identifier, is_anchor) = self.revoked_identifiers.get(&id)?.clone();
+        let root = vertex(context, &identifier);
+        let EvidenceIdentifier { id, rank, canonical } = identifier;
+        let key = canonical.clone();
+        let identifiers = vec![MemberIdentifier { id, canonical, is_anchor }];
+        Some(ProfileView {
+            root,
+            canonical: id,
+            members: vec![Member { vertex: root, rank, key, scope: Scope::All, identifiers }],
+            strands: Vec::new(),
+            pending: false,
+            truncated: false,
+            capped: false,
+        })
     }
 }
 
@@ -155,6 +189,9 @@ impl Inputs {
         gaps.bounded(context, "identifiers", || {
             inputs.find_strands(context, views, facts, &mut vertices)
         })?;
+        if inputs.has_hub {
+            gaps.add(ReportGap::Limit, HUB);
+        }
         gaps.bounded(context, "messages", || inputs.read_messages(context))?;
         inputs.messages.sort_by_key(|message| (message.received, message.position));
 
@@ -191,7 +228,6 @@ impl Inputs {
                 }
             }
         }
-        let mut is_whole = true;
         for round in 0..ROUNDS {
             let limit = if round == 0 { STRANDS_MAX } else { FOREIGN_STRANDS_MAX };
             for one in std::mem::take(&mut next) {
@@ -199,14 +235,14 @@ impl Inputs {
                     continue;
                 }
                 let (places, is_hub) = self.add_strands_of(context, one, facts, limit)?;
-                is_whole &= !is_hub;
+                self.has_hub |= is_hub;
                 // The users of a hub have nothing to do with the two.
                 let seen = places.iter().filter(|_| !is_hub).flat_map(|place| &self.strands[place]);
                 next.extend(seen.map(|identifier| vertex(context, identifier)));
                 next.extend(facts.must_links.get(&one).into_iter().flatten());
             }
         }
-        if is_whole { Ok(()) } else { Err(Ended::Unheard) }
+        Ok(())
     }
 
     /// Adds the strands with a vertex. Returns them, and whether it has more than the limit.

@@ -11,6 +11,7 @@
 //! - Each search has a bound. The report names all that it has not found or cannot know.
 
 mod content;
+mod customers;
 mod epochs;
 mod gaps;
 mod history;
@@ -19,25 +20,25 @@ mod past_graph;
 mod reads;
 mod triggers;
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope, now};
+use acquaint_api::ProfileKey;
 use acquaint_api::review::wrong_merge::{
     ExposureCauseBody, ExposurePeriodBody, ReportGap, WrongMergeBody, WrongMergeQuery,
 };
-use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_audit::Signer;
 use acquaint_customer_view::{ReadContext, profile_key};
 use acquaint_error::Error;
-use acquaint_identity::{IdentifierId, Lookup, ProfileView};
+use acquaint_identity::ProfileView;
 use acquaint_profile::ProfileId;
 use acquaint_query::explain::{link_body, since};
 use acquaint_replica::LocalReplica;
 
+use self::customers::Partner;
 use self::epochs::Epoch;
 use self::gaps::Gaps;
-use self::history::{History, Period, persons};
+use self::history::{History, Period};
 use self::inputs::{Facts, Inputs};
 use self::past_graph::Event;
 use self::triggers::Trigger;
@@ -47,9 +48,9 @@ use crate::{Reports, facts};
 /// The bytes that each search of a report reads, at most.
 const BYTES_MAX: u64 = 128 << 20;
 
-const METHOD: &str = "The periods follow from the stored messages and decisions, and lack merges \
-    that only an earlier release made. Acquaint does not know what a reader looked at or passed on. \
-    A crash or a restore can lose the latest records of reads.";
+const METHOD: &str = "The periods follow from the stored messages and decisions. They lack merges \
+    that only an earlier release made, and the time before the import of an export. Acquaint does \
+    not know what a reader looked at or passed on. A crash or a restore can lose the latest reads.";
 const WITHHELD: &str =
     "Reads and lists are left out: the token of this report lacks the scope `audit:read`.";
 const EXPIRED: &str = "Messages that have expired are missing, with their data and their merges.";
@@ -100,38 +101,26 @@ struct Report<'a> {
     gaps: Gaps,
 }
 
-/// A customer with an identifier that has left a profile of the report.
-struct Partner {
-    view: ProfileView,
-    /// Whether the identifier stands for her. If not, it is a phone or a device of hers.
-    was_one: bool,
-}
-
 impl<'a> Report<'a> {
     fn replay(
         local: &LocalReplica,
         context: &'a ReadContext<'a>,
         keys: &[ProfileKey],
     ) -> Result<Self, Error> {
-        let views = keys.iter().map(|key| context.profile_with_claims(key));
-        let views = views.collect::<Result<Vec<_>, _>>()?;
-        if matches!(&views[..], [a, b] if a.root == b.root) {
-            let message = "cannot report on one customer as two: split them first";
-            return Err(Error::refused(ErrorCode::InvalidRequest, message));
-        }
         let mut gaps = Gaps::default();
         let epochs = epochs::served(local, context, &mut gaps)?;
         let facts = Facts::read(context, &mut gaps)?;
+        let views = customers::of_keys(context, keys, &facts)?;
         let (inputs, history) = Default::default();
         let mut report = Self { context, views, epochs, inputs, history, gaps };
         report.find_history(&facts)?;
         if report.views.len() == 1
-            && let Some(partner) = report.partners()?.into_iter().next()
+            && let Some(partner) = report.likely_partner(&facts)?
         {
-            context.note_shown(&partner.view);
-            report.views.push(partner.view);
+            report.views.push(partner);
             report.find_history(&facts)?;
         }
+        report.views.iter().for_each(|view| context.note_shown(view));
         Ok(report)
     }
 
@@ -142,33 +131,18 @@ impl<'a> Report<'a> {
         Ok(())
     }
 
-    /// The other customers of the identifiers that have left. Those who were one with a customer of
-    /// the report come first, and among them the one who has left last.
     fn partners(&mut self) -> Result<Vec<Partner>, Error> {
-        let context = self.context;
-        let mut left = Vec::from_iter(&self.history.left);
-        left.sort_by_key(|(_, time)| Reverse(**time));
-        let mut partners: Vec<Partner> = Vec::new();
-        self.gaps.bounded(context, "further customers", || {
-            for (id, _) in left {
-                let vertex = context.resolve(|resolver| resolver.resolve(IdentifierId(id.0)))?;
-                let Some(vertex) = vertex else { continue };
-                let found = context.resolve(|resolver| resolver.lookup(vertex))?;
-                let Lookup::Profile(view) = found else { continue };
-                if self.views.iter().any(|own| own.root == view.root) {
-                    continue;
-                }
-                let persons = persons(&view, &context.serving_rules().rules);
-                let was_one = persons.iter().any(|member| member.vertex == vertex);
-                match partners.iter_mut().find(|known| known.view.root == view.root) {
-                    Some(known) => known.was_one |= was_one,
-                    None => partners.push(Partner { view, was_one }),
-                }
-            }
-            Ok(())
-        })?;
-        partners.sort_by_key(|partner| !partner.was_one);
-        Ok(partners)
+        customers::partners(self.context, &self.views, &self.history, &mut self.gaps)
+    }
+
+    /// The other customer of a report with one key.
+    fn likely_partner(&mut self, facts: &Facts) -> Result<Option<ProfileView>, Error> {
+        let first = self.partners()?.into_iter().next();
+        if first.as_ref().is_some_and(|partner| partner.was_one) {
+            return Ok(first.map(|partner| partner.view));
+        }
+        let revoked = customers::revoked_partner(self.context, &self.history, facts)?;
+        Ok(revoked.or(first.map(|partner| partner.view)))
     }
 
     fn body(mut self, local: &LocalReplica, rights: Rights) -> Result<WrongMergeBody, Error> {
@@ -189,7 +163,7 @@ impl<'a> Report<'a> {
         let others = self.partners()?.into_iter().filter(|partner| partner.was_one);
         for other in self.gaps.listed("further customers", others) {
             context.named(other.view.canonical);
-            body.others.push(content::key(context, &other.view)?);
+            body.others.push(content::key(context, &other.view));
         }
         if rights.reads {
             let customers = (&self.views[..], &body.customers[..]);

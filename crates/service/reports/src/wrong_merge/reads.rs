@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Action;
 use acquaint_api::audit::Surface;
+use acquaint_api::keys::customer_tokens::CUSTOMER_TOKEN_ID_PREFIX;
 use acquaint_api::review::wrong_merge::{ExposedCustomerBody, ExposingReadBody, ReportGap};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
@@ -33,6 +34,7 @@ struct Reader {
     action: String,
     object: Option<String>,
     asked_for: Option<usize>,
+    is_customer: bool,
     is_certain: bool,
 }
 
@@ -61,7 +63,8 @@ pub(super) fn recorded(
     for (from, to) in [(Some(since), None), (None, Some(since))] {
         let filters = AuditFilters { from, to, ..AuditFilters::default() };
         gaps.bounded(context, "reads", || {
-            audit::shown_together(context, &holdings, &filters, |time, row, profile| {
+            let was_mixed = |profile, time| history.was_mixed(profile, time);
+            audit::shown_together(context, &holdings, &filters, was_mixed, |time, row, profile| {
                 let began = row.repeats.map_or(time, |repeats| repeats.since);
                 if profile.is_some() || history.overlaps(began, time) {
                     let new = || Tally { count: 0, first: began, last: time, reasons: Vec::new() };
@@ -108,6 +111,9 @@ impl Reader {
             // The object of another read is a customer token, of which each chat has its own.
             object: Some(row.object.clone()).filter(|object| is_list && !object.is_empty()),
             asked_for,
+            // A token for one customer also works in the tools of an agent, which are a surface too.
+            is_customer: Surface::named(&row.surface) == Surface::Page
+                || !is_list && row.object.starts_with(CUSTOMER_TOKEN_ID_PREFIX),
             is_certain: profile.is_some(),
         }
     }
@@ -119,6 +125,7 @@ impl Reader {
             action: self.action,
             object: self.object,
             asked_for: self.asked_for.map(|customer| customers[customer].key.clone()),
+            by_customer: self.is_customer,
             count: tally.count,
             first: tally.first.to_string(),
             last: tally.last.to_string(),
@@ -133,8 +140,9 @@ impl Tally {
         self.count += row.repeats.map_or(1, |repeats| repeats.count);
         self.first = self.first.min(began);
         self.last = self.last.max(time);
-        let is_new = !row.reason.is_empty() && !self.reasons.contains(&row.reason);
-        if is_new && self.reasons.len() < REASONS_MAX {
+        // The console sends its name if the person has given no reason.
+        let is_given = !row.reason.is_empty() && row.reason != Surface::Console.as_str();
+        if is_given && !self.reasons.contains(&row.reason) && self.reasons.len() < REASONS_MAX {
             self.reasons.push(row.reason.clone());
         }
     }

@@ -72,6 +72,7 @@ pub(super) fn fired(
     let mut triggers = BTreeSet::new();
     let oldest = KeyRange::transitions(workspace);
     let oldest = context.view.scan::<TransitionsRow>(&oldest, Order::Ascending, 1)?.pop();
+    // The last row never expires, so without any row nothing has ever fired.
     let Some((Key::Transitions { number, .. }, oldest)) = oldest else { return Ok(triggers) };
     if number > 1 && since < oldest.time {
         gaps.add(ReportGap::TriggersExpired, EXPIRED);
