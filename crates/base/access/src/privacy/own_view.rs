@@ -7,8 +7,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-use acquaint_profile::Value;
 use acquaint_profile::reading::{is_internal_mark, is_internal_name, plain_name};
+use acquaint_profile::{Value, ascii_digits};
 
 use super::redactor::{REMOVED, TEXT_DIGITS_MIN, is_contact, is_number_part};
 use super::third_parties::{Mention, ThirdParties};
@@ -61,7 +61,7 @@ impl OwnView {
         // The name tells a phone number from the number of an order.
         let is_other_number = |text: &str| {
             is_contact(name)
-                && text.chars().all(is_number_part)
+                && ascii_digits(text).chars().all(is_number_part)
                 && digits(text).len() >= TEXT_DIGITS_MIN
                 && !self.has_number(text)
         };
@@ -89,11 +89,12 @@ impl OwnView {
 }
 
 fn digits(text: &str) -> String {
-    text.chars().filter(char::is_ascii_digit).collect()
+    ascii_digits(text).chars().filter(char::is_ascii_digit).collect()
 }
 
 /// Whether a number in a text has the form of a phone number. Those of orders and parcels must stay.
 fn is_written_as_phone(number: &str) -> bool {
+    let number = &*ascii_digits(number);
     let is_national = number.starts_with('0') && number.contains([' ', '-', ')', '/']);
     // That of `(202) 555-0147` begins after the parenthesis.
     let is_formatted = is_national || number.contains(')');

@@ -3,7 +3,7 @@
 //! - It replaces the identifiers of the customer, email addresses and phone numbers anywhere in a
 //!   text, and every value whose name is that of a contact.
 //! - It replaces too much rather than too little: a long order number looks like a phone number.
-//!   Dates stay.
+//!   Dates stay. The digits of every script count.
 //! - The time is linear in the size of the text: each kind of identifier takes one pass.
 
 use std::borrow::Cow;
@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-use acquaint_profile::Value;
 use acquaint_profile::reading::readable;
+use acquaint_profile::{Value, ascii_digits};
 
 use super::known::{KnownIdentifiers, decoded_signs};
 use super::mask;
@@ -123,13 +123,21 @@ impl Redactor {
 
     fn find_known(&self, text: &str) -> Vec<Range<usize>> {
         let mut places = Vec::new();
-        self.known.find(text, &mut places);
-        self.further.find(text, &mut places);
+        let find = |text: &str, places: &mut Vec<Range<usize>>| {
+            self.known.find(text, places);
+            self.further.find(text, places);
+        };
+        // An identifier can itself be stored in other digits.
+        if ascii_digits(text) != text {
+            find(text, &mut places);
+        }
+        find_in_any_digits(text, &mut places, find);
         places
     }
 
     /// The replacement of an identifier of unknown kind.
     fn replacement(&self, text: &str) -> String {
+        let text = &*ascii_digits(text);
         if !self.masks {
             REMOVED.to_owned()
         } else if mask::is_address(text) && self.has_plain_domain(text) {
@@ -177,8 +185,34 @@ pub(super) fn find_addresses(text: &str, places: &mut Vec<Range<usize>>) {
     }
 }
 
+/// Searches a text in the digits of ASCII, and adds the places that the findings have in the text.
+fn find_in_any_digits(
+    text: &str,
+    places: &mut Vec<Range<usize>>,
+    find: impl Fn(&str, &mut Vec<Range<usize>>),
+) {
+    let plain = ascii_digits(text);
+    let earlier = places.len();
+    find(&plain, places);
+    if plain.len() == text.len() || places.len() == earlier {
+        return;
+    }
+    // Both texts have the same number of characters.
+    let mut offsets = vec![text.len(); plain.len() + 1];
+    for ((in_plain, _), (in_text, _)) in plain.char_indices().zip(text.char_indices()) {
+        offsets[in_plain] = in_text;
+    }
+    for place in &mut places[earlier..] {
+        *place = offsets[place.start]..offsets[place.end];
+    }
+}
+
 /// Adds the places of phone numbers: runs of digits and punctuation, after their leading dates.
 pub(super) fn find_numbers(text: &str, places: &mut Vec<Range<usize>>) {
+    find_in_any_digits(text, places, find_ascii_numbers);
+}
+
+fn find_ascii_numbers(text: &str, places: &mut Vec<Range<usize>>) {
     let mut start = 0;
     for part in text.split_inclusive(|c| !is_number_part(c)) {
         let mut run = part.trim_end_matches(|c: char| !c.is_ascii_digit());
@@ -204,7 +238,7 @@ fn is_boundary(c: char) -> bool {
 }
 
 pub(super) fn is_number_part(c: char) -> bool {
-    c.is_ascii_digit() || " \u{a0}-().+/".contains(c)
+    c.is_ascii_digit() || " \u{a0}\u{3000}-\u{2010}\u{2212}\u{30fc}().+/".contains(c)
 }
 
 /// Whether a text is a date, such as `2026-01-31`, `31.1.2026` or `1/31/2026`.
@@ -263,6 +297,9 @@ mod tests {
             ("<p>ada@example.com</p>", "<p>a***@example.com</p>"),
             ("<b>ada</b>@example.com, bo&#64;example.com", "a***@example.com, b***@example.com"),
             ("555&nbsp;010&nbsp;1234", "*** 1234"),
+            ("رقمي ٠٥٠ ١٢٣ ٤٥٦٧ شكرا", "رقمي *** 4567 شكرا"),
+            ("電話は０９０ー１２３４－５６７８です", "電話は*** 5678です"),
+            ("customer-१७, २०२६-०१-३१", "c******, २०२६-०१-३१"),
             ("3 + 4 = 7", "3 + 4 = 7"),
             ("", ""),
         ] {
