@@ -64,24 +64,26 @@ fn card(value: String) -> String {
     if is_card { plain } else { value }
 }
 
-/// The ASCII digits of a number in any script, which can be printed in groups: `12 345`,
-/// `6011-0009-9013`. None for other values. `12-345` and `1 23` can be ids of two parts.
+/// The ASCII digits of a number in any script. It can be printed in thousands, as `12 345`, or in
+/// groups of four, as `6011-0009-9013`. None for other values: `1 2345` can be an id of two parts.
 fn number(value: &str) -> Option<String> {
-    const GROUP_DIGITS_MIN: usize = 3;
-    const CARD_GROUP_DIGITS: usize = 4;
-    const CARD_GROUPS_MIN: usize = 3;
     // Most ids end here, without a copy.
     if value.contains(|one: char| one.is_ascii_alphabetic()) {
         return None;
     }
     let plain = ascii_digits(value);
-    let dashed = || plain.split('-');
-    let is_card = dashed().count() >= CARD_GROUPS_MIN
-        && dashed().all(|group| group.len() == CARD_GROUP_DIGITS);
-    let is_spaced = plain.split_whitespace().skip(1).all(|group| group.len() >= GROUP_DIGITS_MIN);
-    let is_gap = |one: char| is_card && one == '-' || is_spaced && one.is_whitespace();
-    let digits: String = plain.chars().filter(|one| !is_gap(*one)).collect();
-    (!digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
+    let groups: Vec<&str> = plain.split(|one: char| one == '-' || one.is_whitespace()).collect();
+    let (first, later) = groups.split_first()?;
+    let have_length = |groups: &[&str], length| groups.iter().all(|group| group.len() == length);
+    let is_regular = match plain.contains('-') {
+        true => later.len() > 1 && have_length(&groups, 4),
+        false => {
+            later.is_empty() || have_length(&groups, 4) || first.len() <= 3 && have_length(later, 3)
+        }
+    };
+    let digits = groups.concat();
+    let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    (is_regular && is_number).then_some(digits)
 }
 
 /// An id without quotes and the `.0` of a floating point number. A UUID is compared in lower case,

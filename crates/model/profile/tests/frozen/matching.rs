@@ -170,6 +170,7 @@ fn a_number_has_one_key_in_the_digits_of_every_script() {
 fn other_numbers_keep_their_keys_and_all_keep_their_canonical_forms() {
     for (namespace, raw) in [
         ("user_id", "1 23"),
+        ("user_id", "1 2345"),
         ("user_id", "12-345"),
         ("user_id", "u ٤٢"),
         ("user_id", "4²"),
