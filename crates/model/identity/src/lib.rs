@@ -64,7 +64,7 @@ pub use model::{
     ALGORITHM, AttributionRow, Beginning, BuildCursor, BuildingEpoch, Candidate, CandidateRow,
     Cause, Class, CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange,
     Description, Doubt, EXTENT_ROWS_MAX, Effects, EpochsRow, Evidence, EvidenceIdentifier,
-    Explanation, ExtentRow, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, HubSide,
+    Explanation, ExtentRow, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, GuessedLogin, HubSide,
     IDENTIFIERS_SHOWN_MAX, IdentifierId, IdentifierRow, InvalidId, KeptOwners, KeyId, KeyPattern,
     LAYER_MAX, LinkRow, LinkRule, LoginRow, Lookup, Matching, MatchingFunction, MatchingKey,
     MatchingRow, MatchingTable, Member, MemberIdentifier, MemberRow, Merge, Moment, NamespaceRule,

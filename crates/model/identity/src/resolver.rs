@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::drain::{self, finish};
-use crate::intake::{facts, sources};
+use crate::intake::{facts, sessions, sources};
 use crate::model::{
     Candidate, Cause, Effects, Evidence, Explanation, Fact, FactId, FactRow, HubSide, IdentifierId,
     KeyId, Lookup, Merge, Origin, ProfileView, Reader, Refusal, Refused, RowKey, RowPrefix,
@@ -178,6 +178,12 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// If the rows cannot be read.
     pub fn lookup(&self, vertex: KeyId) -> Result<Lookup, R::Error> {
         lookup::lookup(&mut self.graph(), vertex)
+    }
+
+    /// The only login of the aliases that have a vertex as their previous id, if nothing else says
+    /// that the vertex is a login. A lookup finds such a vertex blocked.
+    pub fn aliased_login(&self, vertex: KeyId) -> Result<Option<KeyId>, R::Error> {
+        sessions::aliased_login(&mut self.graph(), vertex)
     }
 
     /// Whether a vertex was seen with more people than one person or household knows, so that it

@@ -280,20 +280,35 @@ impl<'a> ReadContext<'a> {
     /// The whole profile of a key, whatever the caller may reach through it. The audit record
     /// names it, but does not count it as shown.
     pub fn profile_with_claims(&self, key: &ProfileKey) -> Result<ProfileView, Error> {
-        let vertex = self.vertex(key)?;
-        self.whole_profile(key, vertex, self.resolve(|resolver| resolver.lookup(vertex))?)
+        let (vertex, found) = self.look_up(key)?;
+        self.whole_profile(key, vertex, found)
     }
 
     /// The same, with the link of the key.
     pub fn profile_of(&self, key: &ProfileKey) -> Result<(ProfileView, Linked), Error> {
-        let vertex = self.vertex(key)?;
-        let reached = match self.resolve(|resolver| resolver.lookup(vertex))? {
+        let (vertex, found) = self.look_up(key)?;
+        let reached = match found {
             Lookup::Shared { profile, .. } if self.shows_shared(vertex)? => {
                 self.shared_alone(vertex, profile)
             }
             found => self.reached(vertex, self.whole_profile(key, vertex, found)?),
         };
         reached.inspect(|(view, _)| self.note_shown(view))
+    }
+
+    /// The vertex for which a key stands, and its profile. The previous id of an alias stands for
+    /// the new login, if it has no messages as a login itself.
+    fn look_up(&self, key: &ProfileKey) -> Result<(KeyId, Lookup), Error> {
+        let vertex = self.vertex(key)?;
+        self.resolve(|resolver| {
+            let found = resolver.lookup(vertex)?;
+            if matches!(found, Lookup::Blocked { .. })
+                && let Some(login) = resolver.aliased_login(vertex)?
+            {
+                return Ok((login, resolver.lookup(login)?));
+            }
+            Ok((vertex, found))
+        })
     }
 
     /// The profile that the resolver has found for a key, with all claims.

@@ -11,7 +11,9 @@ use acquaint_access::Caller;
 use acquaint_api::tracking::{Message, MessageKind, Note, Verdict, VerdictKind};
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Explanation, KeyId, Reader, Reason, RowKey, RowValue, Stopped, VertexRow};
+use acquaint_identity::{
+    Explanation, KeyId, Lookup, Reader, Reason, RowKey, RowValue, Stopped, VertexRow,
+};
 use acquaint_profile::{Identifier, Namespaces};
 
 use crate::Ingest;
@@ -66,22 +68,20 @@ impl Alias {
     /// The obstacle in the graph.
     fn obstacle(&self, context: &ReadContext<'_>) -> Result<Option<&'static str>, Error> {
         let Some((login, _)) = known(context, self.login.as_ref())? else { return Ok(None) };
-        let explain = |other| context.resolve(|resolver| resolver.explain(login, other));
-        // The previous id is a session if messages are stored under it as a browser.
-        let session = known(context, self.browser.as_ref())?
-            .filter(|(_, row)| !self.has_former_login || row.anchors != [0; 2]);
-        // It is a login if another message has it as one, or if it is no session.
-        let former_login = known(context, self.former_login.as_ref())?.filter(|(_, row)| {
-            session.is_none() || row.references > u32::from(self.has_former_login)
+        let former_login = known(context, self.former_login.as_ref())?
+            .filter(|(_, row)| !row.guessed.is_session || row.blocked_by_rule);
+        // Beside a former login, the browser only matters if messages are stored under it.
+        let session = known(context, self.browser.as_ref())?.filter(|(_, row)| {
+            !self.has_former_login || former_login.is_none() || row.anchors != [0; 2]
         });
         if let Some((former_login, _)) = former_login
-            && let Some(obstacle) = in_words(&explain(former_login)?)
+            && let Some(obstacle) = between(context, login, former_login)?
         {
             let unread = "`previousId` is a login, but has the form of an anonymous id";
             return Ok(Some(if self.has_former_login { obstacle } else { unread }));
         }
         match session {
-            Some((browser, _)) => Ok(in_words(&explain(browser)?)),
+            Some((browser, _)) => between(context, login, browser),
             None => Ok(None),
         }
     }
@@ -101,6 +101,17 @@ fn known(
     })
 }
 
+/// The obstacle between two vertices.
+fn between(context: &ReadContext<'_>, a: KeyId, b: KeyId) -> Result<Option<&'static str>, Error> {
+    context.resolve(|resolver| match (resolver.lookup(a)?, resolver.lookup(b)?) {
+        // Most aliases have joined, and an explanation would compute their region again.
+        (Lookup::Profile(of_a), Lookup::Profile(of_b)) if a != b && of_a.root == of_b.root => {
+            Ok(None)
+        }
+        _ => Ok(in_words(&resolver.explain(a, b)?)),
+    })
+}
+
 /// The reason why two vertices are not joined. None if they are, or if that is not decided yet.
 fn in_words(explanation: &Explanation) -> Option<&'static str> {
     Some(match explanation {
@@ -114,7 +125,9 @@ fn in_words(explanation: &Explanation) -> Option<&'static str> {
         Explanation::Stopped(..) => "one of them was seen with too many others",
         Explanation::NoPath => "the rules of identity keep them apart",
         Explanation::Refused(path) => match path.first().map(|refused| &refused.reason) {
-            Some(Reason::FirstNames(..)) => "their customers have different names",
+            Some(Reason::FirstNames(..) | Reason::LastNames(..)) => {
+                "their customers have different names"
+            }
             Some(Reason::BirthDates(..)) => "their customers have different birth dates",
             Some(Reason::NeverLink(_)) => "an operator has separated them",
             Some(Reason::NamespaceLimit(..) | Reason::Size(_)) => "the profile would be too large",

@@ -254,6 +254,7 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
                 facts: BTreeSet::from([identity::FactId([0xFA; 16])]),
                 co_occurring: BTreeSet::from([other]),
                 kiosks: 5,
+                guessed: identity::GuessedLogin { aliases: 2, with_session: 1, is_session: true },
                 anchors: [1, 2],
                 used_browsers: [[3, 4], [5, 6], [7, 8]],
                 attributed_strands: 6,

@@ -72,6 +72,7 @@ fn vertex(class: Class, placement: Placement, scope: Scope) -> RowValue {
         facts: BTreeSet::new(),
         co_occurring: BTreeSet::new(),
         kiosks: 0,
+        guessed: acquaint_identity::GuessedLogin::default(),
         anchors: [0; 2],
         used_browsers: [[0; 2]; 3],
         attributed_strands: 0,

@@ -19,6 +19,7 @@
 //! - An alias does not say whether its previous id is a login or a browser, so it has the value as
 //!   both. That browser is a *guess*: it gains no trust, and the alias links it only if a server has
 //!   sent it in another message. Otherwise a former login would be a proved cookie for everybody.
+//!   The login is a guess too, and has no bonds while it is [a session](super::sessions).
 //! - The result depends on the set of evidence, not on its order. If the trust of a vertex changes,
 //!   its less trusted evidence is counted again.
 
@@ -45,6 +46,14 @@ pub(crate) struct Authority {
     opened_mail: Flags,
     /// The guessed browsers with their logins, as indexes of vertices.
     guesses: Vec<(usize, usize)>,
+    /// Whether these logins can be sessions.
+    guesses_logins: bool,
+}
+
+/// Whether the guessed logins of evidence can be sessions: a server names another login with them.
+fn guesses_logins<E>(graph: &Graph<'_, E>, evidence: &Evidence, vertices: &[End]) -> bool {
+    let logins = vertices.iter().filter(|(_, rank)| graph.rules.namespace(*rank).exclusive);
+    evidence.is_server_alias() && logins.count() > 1
 }
 
 /// The browsers of an alias that have the value of one of its logins, each with this login. Both
@@ -86,6 +95,7 @@ impl Authority {
         let anchor = anchor.unwrap_or(0);
         let is_claimed = |(at, (_, rank)): (usize, &End)| {
             at != anchor
+                && evidence.trust < Trust::Server
                 && rules.namespace(*rank).describes
                 && !(describes[anchor] && describes[at])
         };
@@ -95,7 +105,8 @@ impl Authority {
         let opened_mail =
             vertices.iter().map(|(_, rank)| evidence.from_mail && rules.is_device(*rank));
         let opened_mail = opened_mail.collect();
-        Self { describes, claimed, anchor, is_verified, opened_mail, guesses }
+        let guesses_logins = guesses_logins(graph, evidence, vertices);
+        Self { describes, claimed, anchor, is_verified, opened_mail, guesses, guesses_logins }
     }
 
     /// The authority that the evidence has now.
@@ -111,9 +122,13 @@ impl Authority {
             describes.push(is_stated || describes_now(graph, *vertex, evidence)?);
         }
         let guesses = guesses(graph, evidence, vertices);
-        for &(browser, _) in guesses.iter().filter(|_| is_stated) {
+        for &(browser, login) in guesses.iter().filter(|_| is_stated) {
             let row = graph.vertex(vertices[browser].0)?;
             describes[browser] = row.is_some_and(|row| row.trust() == Trust::Server);
+            if guesses_logins(graph, evidence, vertices) {
+                let row = graph.vertex(vertices[login].0)?;
+                describes[login] = row.is_none_or(|row| !row.guessed.is_session);
+            }
         }
         Ok(Self::new(graph, evidence, vertices, describes, guesses))
     }
@@ -142,6 +157,11 @@ impl Authority {
         self.describes[at]
     }
 
+    /// The logins that can be sessions, each after its browser, as indexes of vertices.
+    pub(crate) fn guessed_logins(&self) -> &[(usize, usize)] {
+        if self.guesses_logins { &self.guesses } else { &[] }
+    }
+
     /// The bond between the vertices with these indexes, if the evidence says anything about them.
     pub(crate) fn relation(&self, a: usize, b: usize) -> Option<Bonds> {
         if a != self.anchor && b != self.anchor && (self.claimed[a] || self.claimed[b]) {
@@ -149,6 +169,10 @@ impl Authority {
         }
         // The value is either a login or a browser, so the browser is not that login's.
         if self.guesses.contains(&(a, b)) || self.guesses.contains(&(b, a)) {
+            return None;
+        }
+        let mut logins = self.guessed_logins().iter().map(|(_, login)| *login);
+        if logins.any(|login| [a, b].contains(&login) && !self.describes[login]) {
             return None;
         }
         Some(if !(self.describes[a] && self.describes[b]) {

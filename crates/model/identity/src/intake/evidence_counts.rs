@@ -10,8 +10,8 @@ use std::sync::Arc;
 use crate::intake::authority::{Authority, guesses};
 use crate::intake::bonds::{Counted, replace_bonds};
 use crate::intake::day_changes::DayChanges;
-use crate::intake::logins;
 use crate::intake::references::{add_reference, remove_reference};
+use crate::intake::{logins, sessions};
 use crate::model::{
     Day, Evidence, EvidenceIdentifier, KeyId, RowKey, RowPrefix, RowValue, SortedMap, Stage,
     TraitKind, TraitRow, Trust, ValueId, VertexRow,
@@ -102,6 +102,7 @@ fn replace_counts<E>(
 ) -> Result<(), E> {
     index_evidence(graph, any, vertices, old, new);
     replace_bonds(graph, vertices, old, new, work)?;
+    sessions::count(graph, vertices, (old, new), work)?;
     let rules = graph.rules;
     let has_login = vertices.iter().any(|(_, rank)| rules.namespace(*rank).exclusive);
     for (at, (vertex, rank)) in vertices.iter().enumerate() {
@@ -267,7 +268,9 @@ pub(crate) fn review<E>(
     after: Option<RowKey>,
     work: &mut Worklist,
 ) -> Result<Option<RowKey>, E> {
-    let Some((trust, rank)) = graph.vertex(vertex)?.map(|row| (row.trust(), row.rank)) else {
+    sessions::decide(graph, vertex, work)?;
+    let state = |row: &VertexRow| (row.trust(), row.rank, row.guessed);
+    let Some((trust, rank, guessed)) = graph.vertex(vertex)?.map(state) else {
         return Ok(None);
     };
     let rows = graph.scan(&RowPrefix::VertexEvidence(vertex), after.as_ref(), REVIEWED_MAX)?;
@@ -276,14 +279,14 @@ pub(crate) fn review<E>(
         let RowKey::VertexEvidence { trust: of_evidence, strand, source, .. } = key else {
             continue;
         };
-        // Evidence of servers comes last, and has authority over all but a guessed browser.
-        if of_evidence == Trust::Server && !graph.rules.is_browser(rank) {
+        // Evidence of servers comes last, and has authority over all but the guesses of an alias.
+        if of_evidence == Trust::Server && !graph.rules.is_browser(rank) && guessed.aliases == 0 {
             last = None;
             break;
         }
         let is_claim = matches!(value, RowValue::Claimed);
         let lacks_authority = match of_evidence {
-            Trust::Server => trust < Trust::Server,
+            Trust::Server => trust < Trust::Server || guessed.is_session,
             _ => of_evidence < trust,
         };
         if is_claim != lacks_authority

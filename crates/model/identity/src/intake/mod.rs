@@ -8,4 +8,5 @@ pub(crate) mod facts;
 pub(crate) mod logins;
 mod references;
 pub(crate) mod safeguards;
+pub(crate) mod sessions;
 pub(crate) mod sources;

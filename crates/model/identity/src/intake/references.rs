@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::intake::safeguards;
+use crate::intake::{safeguards, sessions};
 use crate::model::{
     EvidenceIdentifier, IdentifierRow, KeyId, MatchingKey, ProfileRow, RowKey, Scope, SortedMap,
     Stage, VertexRow,
@@ -59,9 +59,8 @@ pub(crate) fn add_reference<E>(
     if is_new {
         invalidate::identifiers_changed(graph, key.vertex, work)?;
     }
-    let key = RowKey::Identifier { id: identifier.id };
-    graph.put(key, row);
-    Ok(())
+    graph.put(RowKey::Identifier { id: identifier.id }, row);
+    sessions::counts_changed(graph, key.vertex, work)
 }
 
 /// Creates a vertex, alone in its profile.
@@ -108,6 +107,7 @@ pub(crate) fn remove_reference<E>(
     };
     vertex.references -= 1;
     let (holders, rank, is_last) = (vertex.holders.clone(), vertex.rank, vertex.references == 0);
+    sessions::counts_changed(graph, row.vertex, work)?;
     let key = RowKey::Identifier { id: identifier.id };
     if row.references > 0 {
         for (holder, scope) in &holders {

@@ -9,6 +9,7 @@ mod effects;
 mod evidence;
 mod explanation;
 mod fact;
+mod guessed_login;
 mod ids;
 mod key_pattern;
 mod matching;
@@ -34,6 +35,7 @@ pub use explanation::{
     Contradiction, Explanation, LinkRule, Reason, Refused, Sighting, Step, Stopped,
 };
 pub use fact::{FACTS_PER_VERTEX_MAX, Fact, FactRow, Refusal, RevokedMessage, Statement, Undo};
+pub use guessed_login::GuessedLogin;
 pub use ids::{
     Day, FactId, IdentifierId, InvalidId, KeyId, Rank, Source, SourceId, StrandId, ValueId,
 };

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{
     BuildCursor, Class, Day, Description, Evidence, EvidenceIdentifier, FactId, FactRow,
-    IdentifierId, KeyId, MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules,
+    GuessedLogin, IdentifierId, KeyId, MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules,
     SafeguardsRow, Scope, SortedMap, Source, StrandPart, Trust, ValueId,
 };
 
@@ -53,6 +53,8 @@ pub struct VertexRow {
     pub candidates: u32,
     /// Whether the rules block its matching key.
     pub blocked_by_rule: bool,
+    /// Of a login: the aliases that only guess that it is one.
+    pub guessed: GuessedLogin,
     /// The number of facts in force that block it.
     pub blocks: u32,
     /// The number of facts in force that split it off.
@@ -109,6 +111,7 @@ impl VertexRow {
             traits: 0,
             candidates: 0,
             blocked_by_rule,
+            guessed: GuessedLogin::default(),
             blocks: 0,
             splits: 0,
             facts: BTreeSet::new(),
@@ -138,10 +141,10 @@ impl VertexRow {
         }
     }
 
-    /// Whether a rule or a fact blocks the vertex, so that it links no one.
+    /// Whether the vertex links no one: a rule or a fact blocks it, or it is only a session's id.
     #[must_use]
     pub fn is_blocked(&self) -> bool {
-        self.blocked_by_rule || self.blocks > 0
+        self.blocked_by_rule || self.blocks > 0 || self.guessed.is_session
     }
 
     /// Whether this is a login that gave the other vertex for another person, or by mistake.

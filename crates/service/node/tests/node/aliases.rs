@@ -53,6 +53,27 @@ async fn the_visit_of_a_session_is_the_customers_whatever_its_id() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn sessions_are_no_logins() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 2).await;
+    for number in 0..20 {
+        let session = format!("session-{number}");
+        let visit = json!({"type": "track", "anonymousId": session, "event": "Seen"});
+        send(&node, Trust::Server, visit).await;
+        assert_eq!(send(&node, Trust::Server, alias(&session, "u1")).await.notes, []);
+    }
+    let profile = lookup(&node, "user_id:u1").await.unwrap();
+    assert_eq!(profile.events.as_ref().unwrap().get("Seen"), Some(&20));
+    // A former login without messages looks like a session, and still finds its customer.
+    send(&node, Trust::Server, alias("before", "u1")).await;
+    assert_eq!(lookup(&node, "user_id:before").await.unwrap().id, profile.id);
+    // Somebody else signs in on one of these computers.
+    send(&node, Trust::Server, alias("session-0", "u2")).await;
+    assert_ne!(lookup(&node, "user_id:u2").await.unwrap().id, profile.id);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_former_login_is_no_proved_browser() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;

@@ -161,6 +161,10 @@ fn read_vertices(
         let (RowKey::Vertex { vertex }, RowValue::Vertex(row)) = (key, value) else {
             return Ok(());
         };
+        // The id of a session is counted as a browser.
+        if row.guessed.is_session {
+            return Ok(());
+        }
         survey.identifiers += 1;
         let affected = if row.is_blocked() {
             &mut survey.blocked

@@ -99,7 +99,7 @@ fn an_alias_gives_a_session_to_its_login_and_proves_only_that_of_a_server() {
     for (visit, trust) in [("see U2 @1 server", Trust::Server), ("see U2 @1", Trust::Public)] {
         for script in [format!("{visit} \n {alias}"), format!("{alias} \n {visit}")] {
             let world = told(&script);
-            assert_eq!(world.profiles(), "u1 u2 U2");
+            assert_eq!(world.profiles(), "u1 U2 | u2");
             let row = world.memory.get(&RowKey::Vertex { vertex: vertex("U2") }).unwrap();
             let Some(RowValue::Vertex(row)) = row else { panic!("{row:?}") };
             assert_eq!((row.trust(), row.claims.is_empty()), (trust, trust == Trust::Server));
@@ -108,12 +108,45 @@ fn an_alias_gives_a_session_to_its_login_and_proves_only_that_of_a_server() {
 }
 
 #[test]
+fn a_session_joins_no_logins_and_a_former_login_does() {
+    let aliases = "see u1 u2 U2 @1 server alias \n see u3 u2 U2 @2 server alias";
+    let are_one = |more: &str| {
+        let profiles = told(&format!("{aliases} \n {more}")).profiles();
+        profiles.split(" | ").any(|one| one.contains("u1") && one.contains("u3"))
+    };
+    assert!(!are_one("see U2 @1,2 server"));
+    assert!(!are_one("see U2 @1,2 server \n see u2 @1"));
+    assert!(!are_one("see u2 @1 server \n forget u2 server"));
+    assert!(are_one("see u2 @1 server"));
+}
+
+#[test]
+fn a_login_keeps_the_sessions_of_many_aliases() {
+    let world = told(&each(10..40, |at| {
+        format!("see U{at} @{at} server \n see u1 u{at} U{at} @{at} server alias")
+    }));
+    let Lookup::Profile(view) = world.resolver().lookup(vertex("u1")).unwrap() else { panic!() };
+    assert_eq!(view.members.len(), 31);
+    assert_eq!(world.resolver().aliased_login(vertex("u10")).unwrap(), Some(vertex("u1")));
+}
+
+#[test]
 fn guessed_browsers_are_a_function_of_the_set() {
     for_seeds(100, |random| {
         // No server has sent a guessed browser, so pages may take it. The fact skips this check.
         let start = format!("work {} \n fact 1 at 1 block p1", [20, 20_000][random.below(2)]);
         script(random, &start, |random| {
-            let strands = ["u1 u2 U2", "u3 u2 U2", "u2 U2", "U2", "u2", "u3 U2", "e1 U2", "U2 a1"];
+            let strands = [
+                "u1 u2 U2",
+                "u3 u2 U2",
+                "u2 U2",
+                "U2",
+                "u2",
+                "u3 U2",
+                "u1 u2 e1 U2",
+                "e1 U2",
+                "U2 a1",
+            ];
             let strand = strands[random.below(strands.len())];
             let kind = ["", "server", "alias", "server alias"][random.below(4)];
             format!("see {strand} @{} {kind}", random.below(3))

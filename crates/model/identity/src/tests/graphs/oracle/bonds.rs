@@ -26,10 +26,12 @@ impl Oracle<'_> {
         let is_refused = |vertex: &KeyId| {
             *vertex != anchor && rule(vertex).describes && !(may_link(vertex) && may_link(&anchor))
         };
+        let is_session = |vertex: &KeyId| self.vertices[vertex].guessed.is_session;
+        let is_bonded = |vertex: &&KeyId| evidence.trust < Trust::Server || !is_session(vertex);
         let mut pairs = Vec::new();
-        for a in vertices.keys() {
+        for a in vertices.keys().filter(is_bonded) {
             let is_twin = |b: &KeyId| guessed.contains(&(*a, *b)) || guessed.contains(&(*b, *a));
-            for b in vertices.keys().filter(|b| *b != a && !is_twin(b)) {
+            for b in vertices.keys().filter(is_bonded).filter(|b| *b != a && !is_twin(b)) {
                 if *a != anchor && *b != anchor && (is_refused(a) || is_refused(b)) {
                     continue;
                 }

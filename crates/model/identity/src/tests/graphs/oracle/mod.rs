@@ -184,7 +184,8 @@ impl<'a> Oracle<'a> {
     fn is_blocked(&self, vertex: KeyId) -> bool {
         let says =
             |fact: &&Fact| matches!(&fact.statement, Statement::Block(a) if vertex_of(a) == vertex);
-        self.vertices[&vertex].blocked_by_rule || self.facts.values().any(says)
+        let row = self.vertices[&vertex];
+        row.blocked_by_rule || row.guessed.is_session || self.facts.values().any(says)
     }
 
     fn is_isolated(&self, vertex: KeyId) -> bool {
