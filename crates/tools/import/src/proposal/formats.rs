@@ -165,7 +165,7 @@ impl<'a> Planner<'a> {
                 }
             } else if let Some(value) = column.values().next()
                 && let Ok(date) = target.date(value, &self.formats)
-                && !value.contains(&date[..4])
+                && !acquaint_profile::ascii_digits(value).contains(&date[..4])
                 && number(value).is_none_or(|days| days < EPOCH_SECONDS_MIN)
             {
                 self.warnings

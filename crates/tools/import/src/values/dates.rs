@@ -139,8 +139,9 @@ impl Dates {
     pub(crate) fn birthday(&self, text: &str) -> Result<String, String> {
         let date = self.date(text)?;
         let today = Offset::UTC.to_datetime(jiff::Timestamp::now()).date().to_string();
+        let has_century = acquaint_profile::ascii_digits(text).contains(&date[..4]);
         match date.strip_prefix("20") {
-            Some(rest) if date > today && !text.contains(&date[..4]) => Ok(format!("19{rest}")),
+            Some(rest) if date > today && !has_century => Ok(format!("19{rest}")),
             _ => Ok(date),
         }
     }
