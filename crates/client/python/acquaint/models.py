@@ -500,7 +500,7 @@ class CustomerMatch(_CustomerMatch, total=False):
     lastSeen: Optional[str]  # The time of the last interaction.
     names: list[str]  # The names, most important first.
     orders: Optional[int]  # The number of orders.
-    revenue: Optional[str]
+    revenue: Optional[str]  # Their revenue as a decimal number, in the most used currency.
     unmatched: list[str]
 
 
@@ -735,11 +735,278 @@ class ExperienceBody(_ExperienceBody, total=False):
     forecast: Optional[ForecastBody]
 
 
+class ExposedConsentBody(TypedDict):
+    """A decision on a consent in a report."""
+
+    granted: bool  # Whether it is a grant.
+    messageId: str  # The id of its message.
+    purpose: str  # The purpose.
+    source: str  # The key that has sent it.
+    time: str  # Its time.
+
+
+class _ExposedCustomerBody(TypedDict):
+    doubtfulConsents: list[ExposedConsentBody]
+    doubtfulNotes: list[ExposedNoteBody]
+    key: str  # The strongest identifier, `namespace:value`.
+    profileId: str  # The profile id.
+    shown: ExposedDataBody  # The data of this customer that the profile of the other had.
+
+
+class ExposedCustomerBody(_ExposedCustomerBody, total=False):
+    """One of the two customers, as they are now."""
+
+    name: Optional[str]  # The name.
+
+
+class ExposedDataBody(TypedDict):
+    """Data of one customer that the profile of another had."""
+
+    consents: list[ExposedConsentBody]  # The latest grant and the latest opt-out of each purpose.
+    conversations: list[ExposedItemBody]  # The conversations, tickets, promises and feedback.
+    identifiers: list[str]  # The identifiers, `namespace:value`.
+    interactions: int  # The number of all interactions.
+    notes: list[ExposedNoteBody]  # The notes.
+    orders: list[ExposedItemBody]  # The orders.
+    preferences: list[str]  # The topics of the preferences.
+    properties: list[str]
+    traits: list[str]  # The names of the traits.
+
+
+class ExposedItemBody(TypedDict):
+    """An order or a conversation in the profile of another customer."""
+
+    id: str  # Its id.
+    shownSince: str  # The time from which the other profile had it.
+    time: str  # The time of its first message.
+
+
+class ExposedNoteBody(TypedDict):
+    """A note in a report."""
+
+    messageId: str  # The id of its message.
+    source: str  # The key that has sent it.
+    text: str  # The beginning of its text.
+    time: str  # Its time.
+
+
+class _ExposingReadBody(TypedDict):
+    action: str  # The use case, such as `read_profile`.
+    byCustomer: bool
+    certain: bool  # Whether the records name the profile.
+    count: int  # The number of reads.
+    first: str  # The time of the first one.
+    key: str  # The id of the access key.
+    last: str  # The time of the last one.
+    reasons: list[str]  # The first few reasons that the reader gave.
+    surface: Surface  # The surface.
+
+
+class ExposingReadBody(_ExposingReadBody, total=False):
+    """The recorded reads of one kind by one reader."""
+
+    askedFor: Optional[str]  # The `key` of the customer whom the reader asked for.
+    object: Optional[str]  # The segment or other object of a list.
+
+
+class _ExposingTriggerBody(TypedDict):
+    entered: bool  # Whether it is an entry.
+    profileId: str  # The profile id that it had.
+    time: str  # Its time.
+
+
+class ExposingTriggerBody(_ExposingTriggerBody, total=False):
+    """A trigger that fired for a profile with data of both customers."""
+
+    segment: Optional[str]  # The name of the segment.
+
+
+class _ExposingWebhookBody(TypedDict):
+    changes: bool  # Whether it receives the ids of all changed profiles.
+    delivered: int  # The number of those that it has received.
+    id: str  # The id.
+    segments: list[str]  # The segments of the triggers that were for it.
+    undelivered: int  # The number of those that wait, or are dead letters.
+
+
+class ExposingWebhookBody(_ExposingWebhookBody, total=False):
+    """A webhook that was told of a profile with data of both customers."""
+
+    host: Optional[str]  # The host of its address.
+
+
+class ExposureCauseBody1(TypedDict):
+    """A message has arrived."""
+
+    kind: Literal["message"]
+    message: SinceBody  # The message.
+
+
+class _ExposureCauseBody2(TypedDict):
+    kind: Literal["fact"]
+
+
+class ExposureCauseBody2(_ExposureCauseBody2, total=False):
+    """An operator has stated a fact."""
+
+    fact: Optional[FactBody]
+
+
+class _ExposureCauseBody3(TypedDict):
+    kind: Literal["undo"]
+
+
+class ExposureCauseBody3(_ExposureCauseBody3, total=False):
+    """An operator has undone a fact."""
+
+    fact: Optional[FactBody]
+
+
+class ExposureCauseBody4(TypedDict):
+    """Other identity rules apply."""
+
+    epoch: int  # The epoch of the new rules.
+    kind: Literal["rules"]
+
+
+class _ExposurePeriodBody(TypedDict):
+    began: ExposureCauseBody  # The cause of its beginning.
+    merged: bool  # Whether the two were one profile.
+    profileIds: list[str]  # The ids that the profile had.
+    since: str  # Its beginning.
+
+
+class ExposurePeriodBody(_ExposurePeriodBody, total=False):
+    """A period in which a profile had data of both customers."""
+
+    ended: Optional[ExposureCauseBody]
+    rule: Optional[str]  # The rule of the link between the two, as an explanation names it.
+    through: Optional[str]  # The identifier that both were seen with, if the link went through one.
+    until: Optional[str]  # Its end.
+
+
 class FacetValue(TypedDict):
     """A value of a facet."""
 
     count: int  # The number of matching customers with this value.
     value: str  # The value.
+
+
+class FactBody1(TypedDict):
+    """Two identifiers belong to the same customer."""
+
+    a: str  # The first key.
+    author: str  # The author.
+    b: str  # The second key.
+    id: str  # The id, which is needed to undo the fact.
+    kind: Literal["must_link"]
+    reason: str  # The reason.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody2(TypedDict):
+    """Two identifiers belong to different customers."""
+
+    a: str  # The first key.
+    author: str  # The author.
+    b: str  # The second key.
+    id: str  # The id, which is needed to undo the fact.
+    kind: Literal["never_link"]
+    reason: str  # The reason.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody3(TypedDict):
+    """An identifier does not identify a customer."""
+
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    key: str  # The identifier.
+    kind: Literal["block"]
+    reason: str  # The reason.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody4(TypedDict):
+    """An identifier becomes a profile of its own."""
+
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    key: str  # The identifier.
+    kind: Literal["split"]
+    reason: str  # The reason.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody5(TypedDict):
+    """All identity evidence of a source is ignored."""
+
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    kind: Literal["revoke"]
+    reason: str  # The reason.
+    source: str  # The name of the write key or import.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody6(TypedDict):
+    """The identity evidence of a message is ignored."""
+
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    key: str  # An identifier in the message.
+    kind: Literal["revoke_message"]
+    message: str  # The message id.
+    reason: str  # The reason.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class _FactBody7(TypedDict):
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    kind: Literal["revoke_statements"]
+    reason: str  # The reason.
+    source: str  # The name of the key, such as that of an agent.
+    time: str  # The time of the statement, RFC 3339.
+
+
+class FactBody7(_FactBody7, total=False):
+    """All interactions of a source are taken back, with their preferences, grants and notes."""
+
+    effect: Optional[RevocationBody]
+
+
+class FactBody8(TypedDict):
+    """A decision stays, although its evidence was erased or has expired."""
+
+    author: str  # The author.
+    id: str  # The id, which is needed to undo the fact.
+    kind: Literal["safeguard"]
+    reason: str  # The reason.
+    safeguard: SafeguardBody  # The decision.
+    time: str  # The time of the statement, RFC 3339.
+
+
+_FactBody9 = TypedDict(
+    "_FactBody9",
+    {
+        "author": "str",
+        "from": "str",
+        "id": "str",
+        "kind": "Literal[\"revoke_opt_outs\"]",
+        "reason": "str",
+        "source": "str",
+        "time": "str",
+    },
+    total=True,
+)
+
+
+class FactBody9(_FactBody9, total=False):
+    """The opt-outs that a public key has sent in a period are taken back, as after its abuse."""
+
+    effect: Optional[RevocationBody]
+    to: Optional[str]  # Its end, which is not included.
 
 
 class FactStatement1(TypedDict):
@@ -1080,6 +1347,27 @@ class LifetimeValueBody(_LifetimeValueBody, total=False):
     predicted: Optional[str]
 
 
+class _LinkBody(TypedDict):
+    a: str  # The first identifier, `namespace:value`.
+    b: str  # The second identifier.
+    days: int  # The number of days with evidence.
+    rule: str  # The rule that accepted the link.
+    sampleMessageIds: list[str]  # The ids of some messages with the evidence.
+    sources: list[str]  # The write keys and imports that sent the evidence.
+    weakest: bool  # Whether this is the weakest link of the path.
+
+
+class LinkBody(_LinkBody, total=False):
+    """An accepted link."""
+
+    claimed: bool  # Whether only messages of public keys, which anybody can send, make the link.
+    fact: Optional[str]  # The id of the operator fact that states the link.
+    firstDay: Optional[str]  # The first day, such as `2026-01-31`.
+    lastDay: Optional[str]  # The last day.
+    since: SinceBody  # The time from which on the link holds, and the message that made it.
+    through: Optional[str]
+
+
 class _LookupAnswer(TypedDict):
     key: str  # The key, as in the request.
 
@@ -1303,6 +1591,24 @@ class MembershipBody(_MembershipBody, total=False):
     truncated: bool
 
 
+class _MergeBody(TypedDict):
+    cause: ChangeCause  # The cause.
+    kind: ChangeKind  # The kind: `merged`, `split` or `regrouped`.
+    new: list[MergedProfileBody]  # The new profiles, at most 20.
+    old: list[MergedProfileBody]  # The previous profiles, at most 20.
+    truncated: bool  # Whether profiles are left out.
+
+
+class MergeBody(_MergeBody, total=False):
+    doubts: list[MergeDoubt]  # The signs that the merge may join two people, the gravest first.
+    fact: Optional[str]  # The id of the fact that an operator stated or undid.
+    keys: Optional[list[str]]  # The keys for the `never_link` that ends the merge.
+    link: Optional[LinkBody]
+    names: Optional[list[str]]
+    separated: Optional[list[str]]
+    time: Optional[str]
+
+
 class MergeHoldBody(TypedDict):
     """A reason for which a person has to decide, whatever the score."""
 
@@ -1318,6 +1624,26 @@ class MergeRunBody(TypedDict):
     links: int  # The number of its facts in force.
     time: str  # The start, RFC 3339.
     undone: int  # The number of its undone facts.
+
+
+class _MergedProfileBody(TypedDict):
+    id: str  # The profile id.
+
+
+class MergedProfileBody(_MergedProfileBody, total=False):
+    """A profile before or after a merge."""
+
+    key: Optional[str]  # Its strongest identifier, `namespace:value`.
+
+
+class _MergesBody(TypedDict):
+    merges: list[MergeBody]  # The doubtful merges of the workspace, the gravest doubt first.
+
+
+class MergesBody(_MergesBody, total=False):
+    """A page of merges and splits."""
+
+    next: Optional[str]  # The token of the next page.
 
 
 class _MessageBatch(TypedDict):
@@ -1720,6 +2046,13 @@ class RankingBody(_RankingBody, total=False):
     when: Any  # The condition of a segment with exactly these customers, if there is one.
 
 
+class ReportGapBody(TypedDict):
+    """Something that a report could not know."""
+
+    code: ReportGap  # The kind.
+    says: str  # The same in words.
+
+
 class _RetentionBody(TypedDict):
     counts: RetentionCounts  # The effect of this sweep so far.
     paused: bool  # Whether a restore or a jump of the clock has stopped the sweeps.
@@ -1874,6 +2207,17 @@ class SentimentPoint(TypedDict):
     messageId: str  # The id of the message with the measurement.
     score: float  # The score, from -1 to 1.
     time: str  # The time, RFC 3339.
+
+
+class SinceBody(TypedDict, total=False):
+    """The beginning of a link: its earliest stored message, or the fact that states it."""
+
+    messageId: Optional[str]  # The id of the message.
+    orEarlier: bool
+    received: Optional[str]  # The time at which the message was received.
+    source: Optional[str]  # The write key or import that sent the message.
+    time: Optional[str]  # The time of the message or of the fact.
+    unknown: Optional[UnknownMessage]
 
 
 class SourcedTrait(TypedDict):
@@ -2277,6 +2621,26 @@ class WordsBody(_WordsBody, total=False):
     reported: bool
 
 
+class _WrongMergeBody(TypedDict):
+    customers: list[ExposedCustomerBody]  # The two customers.
+    lists: list[ExposingReadBody]  # The recorded lists, searches and exports that had it.
+    others: list[str]
+    periods: list[ExposurePeriodBody]
+    publicKey: str
+    reads: list[ExposingReadBody]  # The recorded reads of such a profile.
+    time: str  # The time of the report.
+    triggers: list[ExposingTriggerBody]  # The triggers that fired for it.
+    unknown: list[ReportGapBody]  # All that the report could not know.
+    webhooks: list[ExposingWebhookBody]  # The webhooks that were told of it.
+    workspace: str  # The name of the workspace.
+
+
+class WrongMergeBody(_WrongMergeBody, total=False):
+    """The signed report of a wrong merge."""
+
+    signature: str  # A compact JWS (EdDSA) whose payload is this report without the signature.
+
+
 # The cause of a change.
 ChangeCause = Literal[
     "message", "retraction", "fact", "undo", "step", "rules", "order_sources", "too_many", "missed",
@@ -2302,6 +2666,15 @@ ErrorCode = Literal[
 ]
 # A bound of the evaluation of customers.
 EvaluationBound = Literal["customer_interactions", "customer_work", "workspace_turn", "sample"]
+# The cause of the beginning or the end of a period.
+ExposureCauseBody = Union[
+    ExposureCauseBody1, ExposureCauseBody2, ExposureCauseBody3, ExposureCauseBody4,
+]
+# A stored fact.
+FactBody = Union[
+    FactBody1, FactBody2, FactBody3, FactBody4, FactBody5, FactBody6, FactBody7, FactBody8,
+    FactBody9,
+]
 # The statement of a fact.
 FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
@@ -2314,6 +2687,8 @@ Matching = Literal["exact", "similar", "partial"]
 MatterKind = Literal["promise", "ticket", "feedback"]
 # The state of a matter.
 MatterState = Literal["open", "closed"]
+# A sign that a merge may join two people.
+MergeDoubt = Literal["different_name", "guest", "shared_thing"]
 # A correction that the node made to an accepted message, or a part without effect.
 Note = Literal[
     "time_clamped", "time_dropped", "value_dropped", "fact_not_taken", "id_derived", "id_reused",
@@ -2333,6 +2708,12 @@ RejectReason = Literal[
     "missing_identifier", "invalid_message_id", "invalid_identifier", "too_many_identifiers",
     "value_over_bound", "invalid_time", "not_allowed", "erased", "expired",
 ]
+# The kind of something that a report could not know.
+ReportGap = Literal[
+    "reads_withheld", "reads_unrecorded", "audit_dropped", "audit_expired", "triggers_expired",
+    "deliveries_inferred", "webhook_deleted", "messages_removed", "rules_unknown",
+    "history_differs", "limit", "method",
+]
 # The decision that a safeguard keeps.
 SafeguardEffect = Literal[
     "apart", "together", "foreign", "shared", "hub", "owners", "anonymous", "strand",
@@ -2345,6 +2726,10 @@ Side = Literal["customer", "agent", "bot", "unknown"]
 StoryEventKind = Literal["note", "answer", "failure", "notable", "routine"]
 # The state of a subscription.
 SubscriptionState = Literal["running", "paused", "cancelled", "ended"]
+# The way by which a request came.
+Surface = Literal[
+    "api", "console", "mcp", "context", "connector", "customer_token", "oauth", "page", "unknown",
+]
 # The kind of a task in a queue.
 TaskKind = Literal["ticket", "conversation", "promise", "survey"]
 # A fixed-point number with three decimals.
@@ -2360,6 +2745,8 @@ TransitionReason = Literal[
     "no_consent", "cooldown", "once", "no_backfill", "maintenance", "disabled", "no_entry",
     "id_changed",
 ]
+# The reason why the message of a link is unknown.
+UnknownMessage = Literal["expired", "erased", "withheld", "limit"]
 # The outcome of a message.
 VerdictKind = Literal["accepted", "duplicate", "rejected"]
 # The reason why a field is withheld.

@@ -1079,6 +1079,182 @@ export interface components {
             /** @description The stages, touchpoints, points and thresholds, with their defaults. */
             settings: unknown;
         };
+        /** @description A decision on a consent in a report. */
+        ExposedConsentBody: {
+            /** @description Whether it is a grant. */
+            granted: boolean;
+            /** @description The id of its message. */
+            messageId: string;
+            /** @description The purpose. */
+            purpose: string;
+            /** @description The key that has sent it. */
+            source: string;
+            /** @description Its time. */
+            time: string;
+        };
+        /** @description One of the two customers, as they are now. */
+        ExposedCustomerBody: {
+            /** @description The consents and opt-outs that this customer has now, and that may be those of the other. */
+            doubtfulConsents: components["schemas"]["ExposedConsentBody"][];
+            /** @description The notes that this customer has now, and that may be about the other. */
+            doubtfulNotes: components["schemas"]["ExposedNoteBody"][];
+            /** @description The strongest identifier, `namespace:value`. The rest of the report names the customer by it. */
+            key: string;
+            /** @description The name. */
+            name?: string | null;
+            /** @description The profile id. */
+            profileId: string;
+            /** @description The data of this customer that the profile of the other had. */
+            shown: components["schemas"]["ExposedDataBody"];
+        };
+        /** @description Data of one customer that the profile of another had. */
+        ExposedDataBody: {
+            /** @description The latest grant and the latest opt-out of each purpose. */
+            consents: components["schemas"]["ExposedConsentBody"][];
+            /** @description The conversations, tickets, promises and feedback. */
+            conversations: components["schemas"]["ExposedItemBody"][];
+            /** @description The identifiers, `namespace:value`. */
+            identifiers: string[];
+            /**
+             * Format: int64
+             * @description The number of all interactions.
+             */
+            interactions: number;
+            /** @description The notes. */
+            notes: components["schemas"]["ExposedNoteBody"][];
+            /** @description The orders. */
+            orders: components["schemas"]["ExposedItemBody"][];
+            /** @description The topics of the preferences. */
+            preferences: string[];
+            /** @description The names of the properties of these orders and conversations, such as `shipping_address`. */
+            properties: string[];
+            /** @description The names of the traits. */
+            traits: string[];
+        };
+        /** @description An order or a conversation in the profile of another customer. */
+        ExposedItemBody: {
+            /** @description Its id. Without one, an order has that of its message, and a conversation its channel and day. */
+            id: string;
+            /** @description The time from which the other profile had it. */
+            shownSince: string;
+            /** @description The time of its first message. */
+            time: string;
+        };
+        /** @description A note in a report. */
+        ExposedNoteBody: {
+            /** @description The id of its message. */
+            messageId: string;
+            /** @description The key that has sent it. */
+            source: string;
+            /** @description The beginning of its text. */
+            text: string;
+            /** @description Its time. */
+            time: string;
+        };
+        /** @description The recorded reads of one kind by one reader. */
+        ExposingReadBody: {
+            /** @description The use case, such as `read_profile`. */
+            action: string;
+            /** @description The `key` of the customer whom the reader asked for. */
+            askedFor?: string | null;
+            /** @description Whether the reader is that customer herself: with a token for one customer, or on her page. */
+            byCustomer: boolean;
+            /** @description Whether the records name the profile. If not, as with an export, only their time tells. */
+            certain: boolean;
+            /**
+             * Format: int64
+             * @description The number of reads.
+             */
+            count: number;
+            /** @description The time of the first one. */
+            first: string;
+            /** @description The id of the access key. That of a customer token is the key that has made it. */
+            key: string;
+            /** @description The time of the last one. */
+            last: string;
+            /** @description The segment or other object of a list. */
+            object?: string | null;
+            /** @description The first few reasons that the reader gave. */
+            reasons: string[];
+            /** @description The surface. */
+            surface: components["schemas"]["Surface"];
+        };
+        /** @description A trigger that fired for a profile with data of both customers. */
+        ExposingTriggerBody: {
+            /** @description Whether it is an entry. If not, it is an exit. */
+            entered: boolean;
+            /** @description The profile id that it had. */
+            profileId: string;
+            /** @description The name of the segment. Absent if it was deleted long ago. */
+            segment?: string | null;
+            /** @description Its time. */
+            time: string;
+        };
+        /** @description A webhook that was told of a profile with data of both customers. */
+        ExposingWebhookBody: {
+            /** @description Whether it receives the ids of all changed profiles. If not, it receives triggers. */
+            changes: boolean;
+            /**
+             * Format: int64
+             * @description The number of those that it has received.
+             */
+            delivered: number;
+            /** @description The host of its address. It needs the scope `admin`. */
+            host?: string | null;
+            /** @description The id. */
+            id: string;
+            /** @description The segments of the triggers that were for it. */
+            segments: string[];
+            /**
+             * Format: int64
+             * @description The number of those that wait, or are dead letters.
+             */
+            undelivered: number;
+        };
+        /** @description The cause of the beginning or the end of a period. */
+        ExposureCauseBody: {
+            /** @enum {string} */
+            kind: "message";
+            /** @description The message. */
+            message: components["schemas"]["SinceBody"];
+        } | {
+            fact?: components["schemas"]["FactBody"] | null;
+            /** @enum {string} */
+            kind: "fact";
+        } | {
+            fact?: components["schemas"]["FactBody"] | null;
+            /** @enum {string} */
+            kind: "undo";
+        } | {
+            /**
+             * Format: int32
+             * @description The epoch of the new rules.
+             */
+            epoch: number;
+            /** @enum {string} */
+            kind: "rules";
+        };
+        /** @description A period in which a profile had data of both customers. */
+        ExposurePeriodBody: {
+            /** @description The cause of its beginning. */
+            began: components["schemas"]["ExposureCauseBody"];
+            ended?: components["schemas"]["ExposureCauseBody"] | null;
+            /**
+             * @description Whether the two were one profile. If not, one had some messages of the other, such as the
+             *     calls from a number that had changed hands.
+             */
+            merged: boolean;
+            /** @description The ids that the profile had. */
+            profileIds: string[];
+            /** @description The rule of the link between the two, as an explanation names it. */
+            rule?: string | null;
+            /** @description Its beginning. That by a message is the time of its receipt, and not of its event. */
+            since: string;
+            /** @description The identifier that both were seen with, if the link went through one. */
+            through?: string | null;
+            /** @description Its end. Absent if the report cannot find it. */
+            until?: string | null;
+        };
         /** @description A value of a facet. */
         FacetValue: {
             /**
@@ -1088,6 +1264,137 @@ export interface components {
             count: number;
             /** @description The value. */
             value: string;
+        };
+        /** @description A stored fact. */
+        FactBody: {
+            /** @description The first key. */
+            a: string;
+            /** @description The author. */
+            author: string;
+            /** @description The second key. */
+            b: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "must_link";
+            /** @description The reason. */
+            reason: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The first key. */
+            a: string;
+            /** @description The author. */
+            author: string;
+            /** @description The second key. */
+            b: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "never_link";
+            /** @description The reason. */
+            reason: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @description The identifier. */
+            key: string;
+            /** @enum {string} */
+            kind: "block";
+            /** @description The reason. */
+            reason: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @description The identifier. */
+            key: string;
+            /** @enum {string} */
+            kind: "split";
+            /** @description The reason. */
+            reason: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "revoke";
+            /** @description The reason. */
+            reason: string;
+            /** @description The name of the write key or import. */
+            source: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @description An identifier in the message. */
+            key: string;
+            /** @enum {string} */
+            kind: "revoke_message";
+            /** @description The message id. */
+            message: string;
+            /** @description The reason. */
+            reason: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            effect?: components["schemas"]["RevocationBody"] | null;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "revoke_statements";
+            /** @description The reason. */
+            reason: string;
+            /** @description The name of the key, such as that of an agent. */
+            source: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "safeguard";
+            /** @description The reason. */
+            reason: string;
+            /** @description The decision. */
+            safeguard: components["schemas"]["SafeguardBody"];
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+        } | {
+            /** @description The author. */
+            author: string;
+            effect?: components["schemas"]["RevocationBody"] | null;
+            /** @description The start of the period in which they were received, RFC 3339. */
+            from: string;
+            /** @description The id, which is needed to undo the fact. */
+            id: string;
+            /** @enum {string} */
+            kind: "revoke_opt_outs";
+            /** @description The reason. */
+            reason: string;
+            /** @description The name of the write key. */
+            source: string;
+            /** @description The time of the statement, RFC 3339. */
+            time: string;
+            /** @description Its end, which is not included. The default and the latest one is now. */
+            to?: string | null;
         };
         /** @description The statement of a fact. */
         FactStatement: {
@@ -1500,6 +1807,41 @@ export interface components {
             /** @description The expected revenue of the next 365 days, once the forecast is fitted. */
             predicted?: string | null;
         };
+        /** @description An accepted link. */
+        LinkBody: {
+            /** @description The first identifier, `namespace:value`. */
+            a: string;
+            /** @description The second identifier. */
+            b: string;
+            /** @description Whether only messages of public keys, which anybody can send, make the link. */
+            claimed?: boolean;
+            /**
+             * Format: int64
+             * @description The number of days with evidence.
+             */
+            days: number;
+            /** @description The id of the operator fact that states the link. */
+            fact?: string | null;
+            /** @description The first day, such as `2026-01-31`. */
+            firstDay?: string | null;
+            /** @description The last day. */
+            lastDay?: string | null;
+            /** @description The rule that accepted the link. */
+            rule: string;
+            /** @description The ids of some messages with the evidence. */
+            sampleMessageIds: string[];
+            /** @description The time from which on the link holds, and the message that made it. */
+            since?: components["schemas"]["SinceBody"];
+            /** @description The write keys and imports that sent the evidence. */
+            sources: string[];
+            /**
+             * @description The shared asset, such as a device, if the two never occurred in the same message.
+             *     `days` then counts the days of the less frequent pair.
+             */
+            through?: string | null;
+            /** @description Whether this is the weakest link of the path. */
+            weakest: boolean;
+        };
         /** @description The profile or the error of one key. Exactly one of them is present. */
         LookupAnswer: {
             /**
@@ -1861,6 +2203,56 @@ export interface components {
             /** @description Whether the customer has more interactions, or needs more work, than an evaluation allows. */
             truncated?: boolean;
         };
+        /**
+         * @description A link that has joined an identifier with a customer, or a change in which profiles exchanged
+         *     identifiers.
+         */
+        MergeBody: {
+            /** @description The cause. */
+            cause: components["schemas"]["ChangeCause"];
+            /** @description The signs that the merge may join two people, the gravest first. */
+            doubts?: components["schemas"]["MergeDoubt"][];
+            /** @description The id of the fact that an operator stated or undid. */
+            fact?: string | null;
+            /**
+             * @description The keys for the `never_link` that ends the merge. Absent if the merge has ended, or if
+             *     identifiers are masked.
+             */
+            keys?: string[] | null;
+            /** @description The kind: `merged`, `split` or `regrouped`. */
+            kind: components["schemas"]["ChangeKind"];
+            link?: components["schemas"]["LinkBody"] | null;
+            /** @description The name of the customer and that of the joined identifier, if they differ. */
+            names?: string[] | null;
+            /** @description The new profiles, at most 20. */
+            new: components["schemas"]["MergedProfileBody"][];
+            /**
+             * @description The previous profiles, at most 20. A joined identifier has an id even if it never had a
+             *     profile of its own.
+             */
+            old: components["schemas"]["MergedProfileBody"][];
+            /** @description Of a split: the ids of two customers whom it has separated, for the report of a wrong merge. */
+            separated?: string[] | null;
+            /**
+             * @description The time of the fact or of its undo, or else that of the earliest message of the link.
+             *     Absent if it is unknown.
+             */
+            time?: string | null;
+            /** @description Whether profiles are left out. */
+            truncated: boolean;
+        };
+        /**
+         * @description A sign that a merge may join two people.
+         * @enum {string}
+         */
+        MergeDoubt: "different_name" | "guest" | "shared_thing";
+        /** @description A profile before or after a merge. */
+        MergedProfileBody: {
+            /** @description The profile id. */
+            id: string;
+            /** @description Its strongest identifier, `namespace:value`. Absent if no evidence has it any more. */
+            key?: string | null;
+        };
         /** @description A reason for which a person has to decide, whatever the score. */
         MergeHoldBody: {
             /** @description The same as a sentence. */
@@ -1886,6 +2278,16 @@ export interface components {
              * @description The number of its undone facts.
              */
             undone: number;
+        };
+        /** @description A page of merges and splits. */
+        MergesBody: {
+            /**
+             * @description The doubtful merges of the workspace, the gravest doubt first. Then follow the splits and
+             *     ended merges that the feed of the node still holds, and then all other merges.
+             */
+            merges: components["schemas"]["MergeBody"][];
+            /** @description The token of the next page. Absent on the last page. */
+            next?: string | null;
         };
         /** @description Up to 2,500 messages. */
         MessageBatch: {
@@ -2535,6 +2937,18 @@ export interface components {
          * @enum {string}
          */
         RejectReason: "invalid_json" | "not_an_object" | "too_large" | "unknown_type" | "invalid_member" | "missing_event" | "missing_identifier" | "invalid_message_id" | "invalid_identifier" | "too_many_identifiers" | "value_over_bound" | "invalid_time" | "not_allowed" | "erased" | "expired";
+        /**
+         * @description The kind of something that a report could not know.
+         * @enum {string}
+         */
+        ReportGap: "reads_withheld" | "reads_unrecorded" | "audit_dropped" | "audit_expired" | "triggers_expired" | "deliveries_inferred" | "webhook_deleted" | "messages_removed" | "rules_unknown" | "history_differs" | "limit" | "method";
+        /** @description Something that a report could not know. */
+        ReportGapBody: {
+            /** @description The kind. */
+            code: components["schemas"]["ReportGap"];
+            /** @description The same in words. */
+            says: string;
+        };
         /** @description The retention of a workspace. */
         RetentionBody: {
             /** @description The start of the latest sweep. Each period ends at this time. */
@@ -2795,6 +3209,20 @@ export interface components {
          * @enum {string}
          */
         Side: "customer" | "agent" | "bot" | "unknown";
+        /** @description The beginning of a link: its earliest stored message, or the fact that states it. */
+        SinceBody: {
+            /** @description The id of the message. Of a link over an asset, it is the one that brought the second end. */
+            messageId?: string | null;
+            /** @description Whether the link can be older, because earlier messages may be gone or were not searched. */
+            orEarlier?: boolean;
+            /** @description The time at which the message was received. */
+            received?: string | null;
+            /** @description The write key or import that sent the message. */
+            source?: string | null;
+            /** @description The time of the message or of the fact. */
+            time?: string | null;
+            unknown?: components["schemas"]["UnknownMessage"] | null;
+        };
         /** @description The value of a trait with its source and time. */
         SourcedTrait: {
             /** @description The write key or import that sent the value. */
@@ -3017,6 +3445,11 @@ export interface components {
             /** @description The profile ids of these customers, at most 16. */
             profiles: string[];
         };
+        /**
+         * @description The way by which a request came.
+         * @enum {string}
+         */
+        Surface: "api" | "console" | "mcp" | "context" | "connector" | "customer_token" | "oauth" | "page" | "unknown";
         /** @description The answers to a survey. */
         SurveyBody: {
             /**
@@ -3264,6 +3697,11 @@ export interface components {
             /** @description The consent that a customer must have granted, also to be in a list of the members. */
             purpose?: string | null;
         };
+        /**
+         * @description The reason why the message of a link is unknown.
+         * @enum {string}
+         */
+        UnknownMessage: "expired" | "erased" | "withheld" | "limit";
         /** @description The verdict on one message. */
         Verdict: {
             /** @description The reason in words, or the facts that were not taken. */
@@ -3364,6 +3802,33 @@ export interface components {
             /** @description The time, RFC 3339. */
             time: string;
         };
+        /** @description The signed report of a wrong merge. All times are RFC 3339. */
+        WrongMergeBody: {
+            /** @description The two customers. Only `a`, if the request has no `b` and no other customer is found. */
+            customers: components["schemas"]["ExposedCustomerBody"][];
+            /** @description The recorded lists, searches and exports that had it. */
+            lists: components["schemas"]["ExposingReadBody"][];
+            /** @description An identifier of each further customer who was one profile with either of the two. */
+            others: string[];
+            /** @description The periods in which a profile had data of both, earliest first. */
+            periods: components["schemas"]["ExposurePeriodBody"][];
+            /** @description The key that verifies the reports and the receipts of the workspace: Ed25519, in base64url. */
+            publicKey: string;
+            /** @description The recorded reads of such a profile. */
+            reads: components["schemas"]["ExposingReadBody"][];
+            /** @description A compact JWS (EdDSA) whose payload is this report without the signature. */
+            signature?: string;
+            /** @description The time of the report. */
+            time: string;
+            /** @description The triggers that fired for it. */
+            triggers: components["schemas"]["ExposingTriggerBody"][];
+            /** @description All that the report could not know. */
+            unknown: components["schemas"]["ReportGapBody"][];
+            /** @description The webhooks that were told of it. */
+            webhooks: components["schemas"]["ExposingWebhookBody"][];
+            /** @description The name of the workspace. */
+            workspace: string;
+        };
     };
     responses: never;
     parameters: never;
@@ -3435,7 +3900,18 @@ export type ErrorCode = components['schemas']['ErrorCode'];
 export type ErrorDetail = components['schemas']['ErrorDetail'];
 export type EvaluationBound = components['schemas']['EvaluationBound'];
 export type ExperienceBody = components['schemas']['ExperienceBody'];
+export type ExposedConsentBody = components['schemas']['ExposedConsentBody'];
+export type ExposedCustomerBody = components['schemas']['ExposedCustomerBody'];
+export type ExposedDataBody = components['schemas']['ExposedDataBody'];
+export type ExposedItemBody = components['schemas']['ExposedItemBody'];
+export type ExposedNoteBody = components['schemas']['ExposedNoteBody'];
+export type ExposingReadBody = components['schemas']['ExposingReadBody'];
+export type ExposingTriggerBody = components['schemas']['ExposingTriggerBody'];
+export type ExposingWebhookBody = components['schemas']['ExposingWebhookBody'];
+export type ExposureCauseBody = components['schemas']['ExposureCauseBody'];
+export type ExposurePeriodBody = components['schemas']['ExposurePeriodBody'];
 export type FacetValue = components['schemas']['FacetValue'];
+export type FactBody = components['schemas']['FactBody'];
 export type FactStatement = components['schemas']['FactStatement'];
 export type FieldCoverageBody = components['schemas']['FieldCoverageBody'];
 export type ForecastBody = components['schemas']['ForecastBody'];
@@ -3460,6 +3936,7 @@ export type KeptRefusalsBody = components['schemas']['KeptRefusalsBody'];
 export type KeyLink = components['schemas']['KeyLink'];
 export type LastScoreBody = components['schemas']['LastScoreBody'];
 export type LifetimeValueBody = components['schemas']['LifetimeValueBody'];
+export type LinkBody = components['schemas']['LinkBody'];
 export type LookupAnswer = components['schemas']['LookupAnswer'];
 export type LookupBody = components['schemas']['LookupBody'];
 export type LookupRequest = components['schemas']['LookupRequest'];
@@ -3477,8 +3954,12 @@ export type MeasureGroupBody = components['schemas']['MeasureGroupBody'];
 export type MeasuresBody = components['schemas']['MeasuresBody'];
 export type MembersBody = components['schemas']['MembersBody'];
 export type MembershipBody = components['schemas']['MembershipBody'];
+export type MergeBody = components['schemas']['MergeBody'];
+export type MergeDoubt = components['schemas']['MergeDoubt'];
+export type MergedProfileBody = components['schemas']['MergedProfileBody'];
 export type MergeHoldBody = components['schemas']['MergeHoldBody'];
 export type MergeRunBody = components['schemas']['MergeRunBody'];
+export type MergesBody = components['schemas']['MergesBody'];
 export type MessageBatch = components['schemas']['MessageBatch'];
 export type MoneyBody = components['schemas']['MoneyBody'];
 export type NewWebhookBody = components['schemas']['NewWebhookBody'];
@@ -3508,6 +3989,8 @@ export type QueueSizeBody = components['schemas']['QueueSizeBody'];
 export type RankedCustomerBody = components['schemas']['RankedCustomerBody'];
 export type RankingBody = components['schemas']['RankingBody'];
 export type RejectReason = components['schemas']['RejectReason'];
+export type ReportGap = components['schemas']['ReportGap'];
+export type ReportGapBody = components['schemas']['ReportGapBody'];
 export type RetentionBody = components['schemas']['RetentionBody'];
 export type RetentionCounts = components['schemas']['RetentionCounts'];
 export type RetentionPolicy = components['schemas']['RetentionPolicy'];
@@ -3526,6 +4009,7 @@ export type SegmentState = components['schemas']['SegmentState'];
 export type SentimentBody = components['schemas']['SentimentBody'];
 export type SentimentPoint = components['schemas']['SentimentPoint'];
 export type Side = components['schemas']['Side'];
+export type SinceBody = components['schemas']['SinceBody'];
 export type SourcedTrait = components['schemas']['SourcedTrait'];
 export type SpanBody = components['schemas']['SpanBody'];
 export type StageBody = components['schemas']['StageBody'];
@@ -3543,6 +4027,7 @@ export type SubjectTransitionBody = components['schemas']['SubjectTransitionBody
 export type SubscriptionBody = components['schemas']['SubscriptionBody'];
 export type SubscriptionState = components['schemas']['SubscriptionState'];
 export type Successors = components['schemas']['Successors'];
+export type Surface = components['schemas']['Surface'];
 export type SurveyBody = components['schemas']['SurveyBody'];
 export type TallyBody = components['schemas']['TallyBody'];
 export type TallyKindBody = components['schemas']['TallyKindBody'];
@@ -3561,6 +4046,7 @@ export type TransitionKind = components['schemas']['TransitionKind'];
 export type TransitionReason = components['schemas']['TransitionReason'];
 export type TransitionsBody = components['schemas']['TransitionsBody'];
 export type TriggerBody = components['schemas']['TriggerBody'];
+export type UnknownMessage = components['schemas']['UnknownMessage'];
 export type Verdict = components['schemas']['Verdict'];
 export type VerdictKind = components['schemas']['VerdictKind'];
 export type WebhookBody = components['schemas']['WebhookBody'];
@@ -3569,5 +4055,6 @@ export type WithheldBody = components['schemas']['WithheldBody'];
 export type WithheldReason = components['schemas']['WithheldReason'];
 export type WordMatch = components['schemas']['WordMatch'];
 export type WordsBody = components['schemas']['WordsBody'];
+export type WrongMergeBody = components['schemas']['WrongMergeBody'];
 export type $defs = Record<string, never>;
 export type operations = Record<string, never>;
