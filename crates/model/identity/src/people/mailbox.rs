@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use crate::model::{Class, Description, KeyId, Reach, Rules, Stage, ValueId, VertexRow};
 use crate::ownership::membership::{has_no_owner, sync_member_rows};
-use crate::people::succession::{self, Login};
+use crate::people::succession::{self, Login, NAMES_COMPARED_MAX};
 use crate::people::traits::{Given, Tolerance, given, has_too_many};
 use crate::people::users::{Users, foreign_to};
 use crate::store::graph::Graph;
@@ -116,7 +116,7 @@ fn with_logins(
     let days = linked.iter().flat_map(|login| login.link.days.keys()).copied().collect();
     let is_theirs =
         |name: &Description| account.contradiction_despite_marriage(name, rules).is_none();
-    let others = others.into_iter().filter_map(Login::main_name);
+    let others = others.into_iter().filter_map(Login::main_name).take(NAMES_COMPARED_MAX);
     let names: Vec<Given> = typed.iter().cloned().chain(others).collect();
     Some(Users::with_known(&names, (days, is_theirs), tolerance, rules))
 }

@@ -18,8 +18,8 @@ use crate::store::graph::Graph;
 /// The limit of logins that are read for one mailbox. One with more belongs to everybody.
 const LOGINS_READ_MAX: u32 = 256;
 
-/// The limit of distinct names that are compared for a login without one.
-const NAMES_COMPARED_MAX: usize = 16;
+/// The limit of distinct names or descriptions that are compared. More are those of a crowd.
+pub(super) const NAMES_COMPARED_MAX: usize = 16;
 
 /// A login that was seen with a mailbox.
 pub(super) struct Login {
@@ -121,8 +121,9 @@ pub(super) fn class<E>(
     }
     // People register again more often than they hand on a mailbox. A verified message speaks for
     // its own login only, so it cannot succeed another one.
-    if row.trust() != Trust::Verified {
-        let comparison = Comparison::new(logins, typed, is_private, rules);
+    if row.trust() != Trust::Verified
+        && let Some(comparison) = Comparison::new(logins, typed, is_private, rules)
+    {
         let customer = comparison.customer(row.rank, &regular, &guests);
         if customer.len() > 1 {
             let logins = customer.into_iter().map(|login| login.vertex).collect();
@@ -160,11 +161,24 @@ struct Comparison<'a> {
     typed: &'a [Given],
     /// Whether their names are those of one person, who may have married.
     may_marry: bool,
+    /// The distinct descriptions of the logins, each with those that it does not contradict. Names
+    /// are costly to compare, and many guests have few of them.
+    alike: BTreeMap<&'a Description, BTreeSet<&'a Description>>,
     rules: &'a Rules,
 }
 
 impl<'a> Comparison<'a> {
-    fn new(logins: &'a [Login], typed: &'a [Given], is_private: bool, rules: &'a Rules) -> Self {
+    /// `None` if the logins have too many descriptions for one customer and some errors.
+    fn new(
+        logins: &'a [Login],
+        typed: &'a [Given],
+        is_private: bool,
+        rules: &'a Rules,
+    ) -> Option<Self> {
+        let people: BTreeSet<&Description> = logins.iter().map(|login| &login.person).collect();
+        if people.len() > NAMES_COMPARED_MAX {
+            return None;
+        }
         let mut days: BTreeMap<String, BTreeSet<Day>> = BTreeMap::new();
         for name in logins.iter().filter_map(Login::main_name) {
             days.entry(name.value).or_default().extend(name.days);
@@ -172,9 +186,15 @@ impl<'a> Comparison<'a> {
         let names: Vec<Given> =
             days.into_iter().map(|(value, days)| Given { value, days }).collect();
         let may_marry = is_private
-            && names.len() <= NAMES_COMPARED_MAX
             && Users::of(&names, Tolerance::Slips, rules).despite_marriage(rules).count() == 1;
-        Self { logins, typed, may_marry, rules }
+        let are_alike = |a: &Description, b: &Description| match may_marry {
+            _ if a == b => true,
+            true => a.contradiction_despite_marriage(b, rules).is_none(),
+            false => a.contradiction(b, rules).is_none(),
+        };
+        let alike = |a| people.iter().copied().filter(|b| are_alike(a, b)).collect();
+        let alike = people.iter().map(|person| (*person, alike(*person))).collect();
+        Some(Self { logins, typed, may_marry, alike, rules })
     }
 
     /// The logins of the one customer who has the mailbox. Empty if there is none.
@@ -184,11 +204,14 @@ impl<'a> Comparison<'a> {
         regular: &[&'a Login],
         guests: &[&'a Login],
     ) -> Vec<&'a Login> {
-        if regular.iter().any(|login| self.is_doubtful(login)) || !self.is_succession(regular) {
+        let clear: BTreeSet<&Description> =
+            self.alike.keys().copied().filter(|person| !self.is_doubtful(person)).collect();
+        let is_clear = |login: &&&Login| clear.contains(&login.person);
+        if !regular.iter().all(|login| is_clear(&login)) || !self.is_succession(regular) {
             return Vec::new();
         }
         let mut customers = vec![regular.to_vec()];
-        for guest in guests.iter().filter(|guest| !self.is_doubtful(guest)) {
+        for guest in guests.iter().filter(is_clear) {
             let is_theirs = |logins: &&mut Vec<&Login>| {
                 logins.iter().all(|login| self.are_one_person(login, guest))
             };
@@ -230,12 +253,13 @@ impl<'a> Comparison<'a> {
 
     /// Whether a login could be either of two people at the mailbox: it lacks the part of the name,
     /// or the birth date, by which the two differ.
-    fn is_doubtful(&self, login: &Login) -> bool {
-        let alike = || self.logins.iter().filter(|other| self.may_be_one(login, other));
+    fn is_doubtful(&self, person: &Description) -> bool {
+        let alike =
+            || self.logins.iter().filter(|other| self.alike[person].contains(&other.person));
         let has_two_names = || {
             let mut names: BTreeSet<&String> = alike().flat_map(|one| &one.main.0).collect();
             // Names without a login only count beside that of a login: anybody can type an address.
-            if !names.is_empty() && login.person.names.is_empty() {
+            if !names.is_empty() && person.names.is_empty() {
                 let most = self.typed.iter().map(|name| name.days.len()).max().unwrap_or(0);
                 let supported = self.typed.iter().filter(|name| name.days.len() * 2 >= most);
                 names.extend(supported.map(|name| &name.value));
@@ -245,23 +269,15 @@ impl<'a> Comparison<'a> {
             let names = names.into_iter().take(NAMES_COMPARED_MAX).map(|name| (name.clone(), 1));
             people(&names.collect::<Vec<_>>(), self.rules).len() > 1
         };
-        let has_two_dates = || {
-            let dates = self.logins.iter().filter(|other| other.main.1.is_some());
-            let dates = dates.filter(|other| self.may_be_one(login, other));
-            dates.map(|other| &other.main.1).collect::<BTreeSet<_>>().len() > 1
-        };
-        !login.person.has_full_name() && has_two_names()
-            || login.person.birth_dates.is_empty() && has_two_dates()
+        let has_two_dates =
+            || alike().flat_map(|other| &other.main.1).collect::<BTreeSet<_>>().len() > 1;
+        !person.has_full_name() && has_two_names()
+            || person.birth_dates.is_empty() && has_two_dates()
     }
 
     /// Whether neither the names nor the birth dates of two logins contradict each other.
     fn may_be_one(&self, a: &Login, b: &Login) -> bool {
-        let (a, b) = (&a.person, &b.person);
-        match self.may_marry {
-            _ if a == b => true,
-            true => a.contradiction_despite_marriage(b, self.rules).is_none(),
-            false => a.contradiction(b, self.rules).is_none(),
-        }
+        self.alike[&a.person].contains(&b.person)
     }
 
     /// Whether the logins were used one after the other, and no two successive ones have different
