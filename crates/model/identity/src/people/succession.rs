@@ -12,8 +12,9 @@ use crate::model::{
 };
 use crate::people::traits::{Given, Tolerance, WeightedValue, names_and_dates, people};
 use crate::people::users::Users;
-use crate::store::bonds::End;
+use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
+use crate::worklist::neighbours::towards;
 
 /// The limit of logins that are read for one mailbox. One with more belongs to everybody.
 const LOGINS_READ_MAX: u32 = 256;
@@ -33,6 +34,8 @@ pub(super) struct Login {
     last_seen: Option<Day>,
     /// Whether it was used on one day and with no other mailbox, as by a guest of a shop.
     pub(super) is_guest: bool,
+    /// Whether it gave the mailbox on one day only, and another one later.
+    has_moved_on: bool,
 }
 
 impl Login {
@@ -92,12 +95,32 @@ fn login<E>(
     Ok(Some(Login {
         vertex,
         rank,
+        has_moved_on: has_moved_on(graph, (vertex, &row), mailbox.1, &link)?,
         link,
         main: (main_value(&names), main_value(&dates)),
         person: Description { names: values(names), birth_dates: values(dates) },
         last_seen: used.last_day,
         is_guest: people == 1 && used.is_single_day,
     }))
+}
+
+fn has_moved_on<E>(
+    graph: &Graph<'_, E>,
+    (login, row): (KeyId, &VertexRow),
+    mailboxes: Rank,
+    link: &LinkRow,
+) -> Result<bool, E> {
+    // A login beyond its cap has no link of one day, so the others are few.
+    if link.recurs() || row.neighbours.get(&mailboxes).is_none_or(|count| *count < 2) {
+        return Ok(false);
+    }
+    for other in towards(graph, Bonds::Links, login, mailboxes)? {
+        let is_later = |other: Arc<LinkRow>| other.days.keys().last() > link.days.keys().last();
+        if graph.link((login, row.rank), other)?.is_some_and(is_later) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 fn main_value(values: &[WeightedValue]) -> Option<String> {
@@ -119,6 +142,13 @@ pub(super) fn class<E>(
     if logins.len() < 2 || regular.len() > 1 && are_aliases(graph, &regular)? {
         return Ok(Class::Plain);
     }
+    // One stray message, with the traits that an app had kept, makes no successor and no rival.
+    let is_stray = |login: &&Login| {
+        let mut others = logins.iter().filter(|other| other.vertex != login.vertex);
+        login.has_moved_on && !others.any(|other| other.person.corroborates(&login.person, rules))
+    };
+    let staying: Vec<&Login> = regular.iter().copied().filter(|login| !is_stray(login)).collect();
+    let regular = if staying.is_empty() && guests.is_empty() { regular } else { staying };
     // People register again more often than they hand on a mailbox. A verified message speaks for
     // its own login only, so it cannot succeed another one.
     if row.trust() != Trust::Verified
@@ -225,7 +255,7 @@ impl<'a> Comparison<'a> {
         }
         let customer = customers.swap_remove(0);
         // Guests of several people share the mailbox, unless most of them are one person's.
-        let others = self.logins.len() - customer.len();
+        let others = guests.len().saturating_sub(customer.len());
         let has_rivals = regular.is_empty() && !is_dominant(customer.len(), others, self.rules);
         if has_rivals || self.are_too_many(mailbox, &customer) {
             regular.to_vec()

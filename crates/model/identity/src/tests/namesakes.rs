@@ -199,6 +199,17 @@ fn a_login_that_was_identified_as_two_people_keeps_a_holder() {
 }
 
 #[test]
+fn one_stray_message_without_a_name_makes_no_successor() {
+    for hers in ["1,2,3", "1,2", "1"] {
+        let script = format!("see u1 e1 @{hers} \n see u2 e1 @10 \n see u2 e2 @11,17");
+        assert_eq!(told(&script).profiles(), "u1 e1 | u2 e2", "{script}");
+    }
+    // With her name it is the same customer, who has registered again and changed her address.
+    let again = "see u1 e1 @1,2 ona \n see u2 e1 @10 ona \n see u2 e2 @11,17";
+    assert_eq!(told(again).profiles(), "u1 u2 e1 e2");
+}
+
+#[test]
 fn a_chat_for_a_relative_is_not_the_holders() {
     let world =
         told("see u1 e1 a1 @1,2,3 +1 grace \n see u1 e2 a1 @5 +1 robert \n see u1 a1 @2,5,6");

@@ -197,7 +197,8 @@ fn people_link<E>(
     work: &mut Worklist,
 ) -> Result<(), E> {
     for (mailbox, login) in [(a, b), (b, a)] {
-        let exclusive = |rank: Rank| graph.rules.namespace(rank).exclusive;
+        let rules = graph.rules;
+        let exclusive = |rank: Rank| rules.namespace(rank).exclusive;
         if exclusive(login.1) && !exclusive(mailbox.1) {
             enqueue_mailbox(graph, mailbox.0, change != LinkChange::Days, work)?;
         }
@@ -209,8 +210,14 @@ fn people_link<E>(
         {
             work.add(Stage::STAFF, login.0);
         }
-        // A login with a second neighbour is no guest.
-        if exclusive(login.1) && (exclusive(mailbox.1) || change == LinkChange::Existence) {
+        // A login with a second neighbour is no guest, and can have moved on to that one.
+        let has_others =
+            |row: &VertexRow| row.neighbours.get(&mailbox.1).is_some_and(|all| *all > 1);
+        if exclusive(login.1)
+            && (exclusive(mailbox.1)
+                || change == LinkChange::Existence
+                || graph.vertex(login.0)?.is_some_and(has_others))
+        {
             enqueue_mailboxes(graph, login.0, change != LinkChange::Days, work)?;
         }
         if !graph.rules.names_people(mailbox.1) {
