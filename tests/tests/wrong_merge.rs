@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 use crate::backup::{OPTIONS, Target, at, call, fails, next_point, succeeds, until};
 
 const MOTHER: &str = "user_id:eva";
-const DAUGHTER: &str = "email:lena@example.com";
+const DAUGHTER: &str = "email:sunny04@example.com";
 const PHONE: &str = "+12015550177";
-const BOTH: &str = "a=user_id:eva&b=email:lena@example.com";
+const BOTH: &str = "a=user_id:eva&b=email:sunny04@example.com";
 
 /// Sends one message, and lets its millisecond pass.
 async fn send(server: &Server, message: Value) {
@@ -40,7 +40,7 @@ async fn mother_signs_up(server: &Server) {
 
 /// An order as a guest, with the name and the phone of the mother.
 async fn daughter_orders(server: &Server) {
-    let traits = json!({"name": "Eva Lang", "email": "lena@example.com", "phone": PHONE});
+    let traits = json!({"name": "Eva Lang", "email": "sunny04@example.com", "phone": PHONE});
     send(server, order("L-1", json!({"anonymousId": "lenas", "context": {"traits": traits}})))
         .await;
     assert!(are_one(server).await);
@@ -48,7 +48,7 @@ async fn daughter_orders(server: &Server) {
 
 /// An order of the daughter that has nothing of the mother.
 async fn daughter_orders_alone(server: &Server) {
-    let traits = json!({"email": "lena@example.com"});
+    let traits = json!({"email": "sunny04@example.com"});
     send(server, order("L-0", json!({"anonymousId": "lenas", "context": {"traits": traits}})))
         .await;
 }
@@ -120,7 +120,7 @@ async fn greet_second_orders(server: &Server, receiver: &RecordingProxy) -> Valu
     let is_built = async || server.get("/v1/segments/regulars").await.1["state"] == "ready";
     until(server, "the segment", is_built).await;
     let webhook = json!({"url": format!("{}/s3cret", receiver.host()), "segments": ["regulars"]});
-    call(server, "POST /v1/webhooks", webhook).await["id"].take()
+    call(server, "POST /v1/webhooks", webhook).await["webhook"]["id"].take()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -315,8 +315,9 @@ async fn a_revoked_source_is_found_under_a_login_that_only_it_knew() {
     daughter_orders_alone(&server).await;
     let key = json!({"kind": "write", "name": "crm", "id": "crm", "server": true});
     let crm = call(&server, "POST /v1/keys", key).await["secret"].take();
-    for address in ["eva@example.com", "lena@example.com"] {
-        let row = json!({"userId": "crm-7", "traits": {"email": address}});
+    for (day, address) in [(1, "eva@example.com"), (2, "sunny04@example.com")] {
+        let row = json!({"userId": "crm-7", "traits": {"email": address},
+            "timestamp": format!("2025-02-0{day}T10:00:00Z")});
         let request = server.http().post(server.url("/v1/identify")).json(&row);
         let request = request.basic_auth(crm.as_str().unwrap(), Some(""));
         request.send().await.unwrap().error_for_status().unwrap();
@@ -340,7 +341,7 @@ async fn a_later_login_ends_a_period_and_names_further_customers() {
         .await;
     state(&server, json!({"kind": "split", "key": "email:oma@example.com"})).await;
     let signed_up = json!({"type": "identify", "userId": "lena", "messageId": "sign-up",
-        "traits": {"email": "lena@example.com"}});
+        "traits": {"email": "sunny04@example.com"}});
     send(&server, signed_up).await;
     assert_eq!(causes(&server).await, json!([["message", "message"]]));
     let found = report(&server, TOKEN, BOTH).await;
@@ -388,13 +389,13 @@ async fn a_guest_whose_only_order_is_revoked_is_still_in_the_report() {
 async fn an_address_without_messages_and_a_note_without_a_customer_were_shown_too() {
     let server = Server::start(&OPTIONS).await;
     let officer = officer(&server).await;
-    let traits = json!({"email": "lena@example.com"});
+    let traits = json!({"email": "sunny04@example.com"});
     send(&server, json!({"type": "identify", "userId": "eva", "traits": traits})).await;
-    let opened = json!({"type": "track", "event": "Ticket Opened", "userId": "eva",
-        "properties": {"ticket_id": "T-1"}});
-    let noted = json!({"type": "track", "event": "Note Added",
-        "properties": {"ticket_id": "T-1", "text": "Owes us money"}});
-    send(&server, opened).await;
+    let asked = json!({"type": "track", "event": "Message Received", "userId": "eva",
+        "properties": {"conversation_id": "C-1", "text": "Where is it?"}});
+    let noted = json!({"type": "track", "event": "Message Sent", "properties":
+        {"conversation_id": "C-1", "text": "Owes us money", "from": "agent", "public": false}});
+    send(&server, asked).await;
     send(&server, noted).await;
     chat(&server).await;
     state(&server, json!({"kind": "split", "key": DAUGHTER})).await;

@@ -194,7 +194,7 @@ fn doubts(customer: &ExposedCustomerBody, time: Clock<'_>) -> Vec<String> {
     let note = |note: &ExposedNoteBody| {
         let text = literal(&note.text);
         format!(
-            "The note {text} of {} is with {key}, and may be about the other.",
+            "The note “{text}” of {} is with {key}, and may be about the other.",
             time(&note.time)
         )
     };
