@@ -17,6 +17,12 @@ pub(crate) fn stored(id: IdentifierId) -> acquaint_profile::IdentifierId {
     acquaint_profile::IdentifierId(id.0)
 }
 
+/// The part of a profile id that names a [shown customer](acquaint_api::ShownPages).
+pub(crate) fn short(id: IdentifierId) -> u64 {
+    let [a, b, c, d, e, f, g, h, ..] = id.0;
+    u64::from_be_bytes([a, b, c, d, e, f, g, h])
+}
+
 pub(crate) fn standings_of(
     view: &View<'_>,
     workspace: WorkspaceId,

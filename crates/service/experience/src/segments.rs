@@ -62,7 +62,7 @@ pub(crate) struct Results {
     pub(crate) has_short_turns: AtomicBool,
     /// Held while this node changes definitions.
     pub(crate) defining: tokio::sync::Mutex<()>,
-    /// The pages of rankings that have further ones.
+    /// The pages of rankings and queues that have further ones.
     pub(crate) pages: ShownPages,
 }
 

@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 use crate::Segments;
 use crate::members::evaluated;
 use crate::population::Population;
-use crate::profile_id::stored;
+use crate::profile_id::{short, stored};
 use crate::segments::invalid;
 
 /// The interactions that are read for comments, after which a page ends early.
@@ -81,12 +81,6 @@ impl Rank {
         };
         read().ok_or_else(Error::unknown_page)
     }
-}
-
-/// The part of a profile id that names a shown customer.
-fn short(id: IdentifierId) -> u64 {
-    let [a, b, c, d, e, f, g, h, ..] = id.0;
-    u64::from_be_bytes([a, b, c, d, e, f, g, h])
 }
 
 impl Segments {

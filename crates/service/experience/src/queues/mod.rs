@@ -5,20 +5,19 @@
 
 mod entry;
 mod opt_outs;
+mod paging;
 
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
-use acquaint_api::PageToken;
 use acquaint_api::experience::{QueueName, QueueSizeBody, QueuesBody, QueuesQuery};
 use acquaint_api::limits::{QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX};
 use acquaint_customer_view::page_size;
 use acquaint_error::Error;
-use acquaint_experience_rows::queues::{Place, Queue, QueueSizes};
-use acquaint_identity::IdentifierId;
-use acquaint_profile::Timestamp;
+use acquaint_experience_rows::queues::{Queue, QueueSizes};
 use acquaint_profile::reading::Data;
 
+use self::paging::Cursor;
 use crate::Segments;
 use crate::population::Population;
 
@@ -31,8 +30,9 @@ impl Segments {
     ) -> Result<QueuesBody, Error> {
         let name = query.name;
         let limit = page_size(query.limit, QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX)?;
-        let from = query.page.as_deref().map(|page| place_of(page, name.map(Queue::Named)));
-        let from = from.transpose()?;
+        let parse = |page| Cursor::parse(page, name.map(Queue::Named));
+        let cursor = query.page.as_deref().map(parse).transpose()?;
+        let segments = Arc::clone(self);
         let read = move |population: &Population<'_>| {
             let mut body = QueuesBody {
                 queues: population.queue_sizes()?,
@@ -43,11 +43,12 @@ impl Segments {
             let Some(queue) = name else { return Ok(body) };
             let disclosure = population.context.disclosure();
             disclosure.require_data(population.shows_queue(queue), "this queue")?;
-            let places = population.places(Queue::Named(queue), from, limit + 1)?;
-            for place in places.iter().take(limit) {
-                body.entries.extend(population.queue_entry(queue, place.id)?);
+            let pages = &segments.results.pages;
+            let (ids, next) = population.queue_page(pages, Queue::Named(queue), cursor, limit)?;
+            for id in ids {
+                body.entries.extend(population.queue_entry(queue, id)?);
             }
-            body.next = places.get(limit).map(|place| token_of(*place, Queue::Named(queue)));
+            body.next = next;
             Ok(body)
         };
         let action = match name {
@@ -93,38 +94,5 @@ impl Population<'_> {
             Ok(true)
         })?;
         Ok(sizes)
-    }
-
-    /// The first visible customers from a place on.
-    fn places(&self, queue: Queue, from: Option<Place>, limit: usize) -> Result<Vec<Place>, Error> {
-        let mut places = Vec::new();
-        self.rows.queue(queue, from, |place| {
-            // The read ends here if its caller has gone.
-            self.context.view.spend(0)?;
-            if self.has_consent(place.id)? {
-                places.push(place);
-            }
-            Ok(places.len() < limit)
-        })?;
-        Ok(places)
-    }
-
-    fn has_consent(&self, id: IdentifierId) -> Result<bool, Error> {
-        let Some(consent) = self.context.disclosure().consent() else { return Ok(true) };
-        Ok(self.rows.customer(id)?.is_some_and(|row| row.has_granted(consent, self.at)))
-    }
-}
-
-fn token_of(place: Place, queue: Queue) -> String {
-    let query = PageToken::digest([queue.as_str()]);
-    PageToken { query, time: place.since.0, row: place.id.0 }.to_string()
-}
-
-fn place_of(page: &str, queue: Option<Queue>) -> Result<Place, Error> {
-    match page.parse::<PageToken>() {
-        Ok(token) if token.query == PageToken::digest(queue.map(Queue::as_str)) => {
-            Ok(Place { since: Timestamp(token.time), id: IdentifierId(token.row) })
-        }
-        _ => Err(Error::unknown_page()),
     }
 }

@@ -11,7 +11,7 @@ use acquaint_experience_rows::queues::Queue;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::reading::Data;
 
-use super::{place_of, token_of};
+use super::paging::Cursor;
 use crate::Segments;
 use crate::population::Population;
 
@@ -28,7 +28,9 @@ impl Segments {
             Some(0) => 0,
             limit => page_size(limit, QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX)?,
         };
-        let from = query.page.as_deref().map(|page| place_of(page, Some(QUEUE))).transpose()?;
+        let parse = |page| Cursor::parse(page, Some(QUEUE));
+        let cursor = query.page.as_deref().map(parse).transpose()?;
+        let segments = Arc::clone(self);
         let read = move |population: &Population<'_>| {
             let disclosure = population.context.disclosure();
             // The words can be the comment of a score, and a consent ends the wait.
@@ -40,11 +42,12 @@ impl Segments {
             body.building = population.building();
             body.truncated = population.progress.truncated > 0;
             if limit > 0 {
-                let places = population.places(QUEUE, from, limit + 1)?;
-                for place in places.iter().take(limit) {
-                    body.entries.extend(population.opt_out_entry(place.id)?);
+                let pages = &segments.results.pages;
+                let (ids, next) = population.queue_page(pages, QUEUE, cursor, limit)?;
+                for id in ids {
+                    body.entries.extend(population.opt_out_entry(id)?);
                 }
-                body.next = places.get(limit).map(|place| token_of(*place, QUEUE));
+                body.next = next;
             }
             Ok(body)
         };

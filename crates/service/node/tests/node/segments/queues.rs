@@ -45,6 +45,31 @@ pub(super) async fn texts(service: &NodeService, name: QueueName) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_older_task_between_two_pages_hides_no_customer() {
+    let shop = Shop::new().await;
+    let ticket = |user, days: i64| did(user, days, "Ticket Opened", json!({"ticket_id": days}));
+    shop.send(&[ticket("ann", 9), ticket("bob", 8), ticket("cy", 7)]).await;
+    shop.settle().await;
+    let read = async |page: Option<String>| {
+        let query = QueuesQuery { name: Some(QueueName::Waiting), limit: Some(1), page };
+        let mut body = shop.service.queues(&query, AT).await.unwrap();
+        (body.entries.remove(0).text.unwrap(), body.next)
+    };
+    let (first, after_first) = read(None).await;
+    // A node that cannot tell who was shown begins again.
+    let foreign = format!("{}.1", after_first.as_ref().unwrap().rsplit_once('.').unwrap().0);
+    assert_eq!(read(Some(foreign)).await.0, "ann");
+
+    shop.send(&[ticket("cy", 20)]).await;
+    shop.settle().await;
+    let (second, after_second) = read(after_first).await;
+    let (third, end) = read(after_second).await;
+    assert_eq!([first, second, third], ["ann", "cy", "bob"]);
+    assert_eq!(end, None);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn queues_follow_replies_merges_erasures_and_the_clock() {
     let shop = Shop::new().await;
     let tomorrow = Timestamp(now() + DAY).to_string();
