@@ -1,7 +1,7 @@
 //! The place of an identifier in the identity graph.
 
 use acquaint_error::Error;
-use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowPrefix};
+use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue};
 use acquaint_profile::{Identifier, NamespaceSpec};
 
 use crate::ReadContext;
@@ -31,6 +31,16 @@ impl ReadContext<'_> {
         self.serving_rules().rules.is_vendor_id(only.rank)
             && profile.strands.is_empty()
             && only.identifiers.iter().all(|one| !one.is_anchor)
+    }
+
+    /// Whether a profile is only the id of a session, which an alias has guessed to be a login. Its
+    /// aliases belong to the logins that they name.
+    pub fn is_session(&self, profile: &ProfileView) -> Result<bool, Error> {
+        if profile.members.len() > 1 || !profile.strands.is_empty() {
+            return Ok(false);
+        }
+        let row = self.rows().get(&RowKey::Vertex { vertex: profile.root })?;
+        Ok(matches!(row, Some(RowValue::Vertex(row)) if row.guessed.is_session))
     }
 
     /// Whether a namespace is that of devices or browsers.

@@ -77,6 +77,7 @@ impl<'a> Export<'a> {
             for view in &page {
                 let needs_consent = self.context.disclosure().needs_consent();
                 if self.context.is_left_behind(view)
+                    || self.context.is_session(view)?
                     || needs_consent && !self.context.is_customer(view)?
                 {
                     continue;
