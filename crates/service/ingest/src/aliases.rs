@@ -62,7 +62,7 @@ impl Alias {
             return Some("one of them is a placeholder");
         }
         (is_public && self.has_former_login)
-            .then_some("a public key joins no logins, so `previousId` counts only as a browser")
+            .then_some("a public key joins no logins, and names a session as `anonymousId`")
     }
 
     /// The obstacle in the graph.

@@ -156,6 +156,15 @@ pub(crate) fn previous_namespaces(message: &Message) -> &'static [&'static str] 
     }
 }
 
+/// Removes the browser that an alias only guesses. A page knows its browser and names it as
+/// `anonymousId`, so its alias of two logins adds nothing to a profile.
+pub(super) fn drop_guessed_browser(message: &Message, found: &mut Vec<Candidate>) {
+    if message.kind == MessageKind::Alias && previous_namespaces(message).len() > 1 {
+        let previous = message.previous_id.as_ref();
+        found.retain(|one| one.namespace != "anonymous_id" || Some(&one.value) != previous);
+    }
+}
+
 fn is_uuid(text: &str) -> bool {
     text.len() == UUID_CHARS
         && text.bytes().enumerate().all(|(at, byte)| match at {

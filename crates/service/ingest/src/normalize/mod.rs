@@ -201,6 +201,9 @@ impl Normalizer<'_> {
     ) -> Result<Identifiers, Refused> {
         let namespaces = &self.workspace.namespaces;
         let mut candidates = candidates(message, namespaces, self.email_in_properties);
+        if self.trust == Trust::Public {
+            candidates::drop_guessed_browser(message, &mut candidates);
+        }
         vendor_ids::select(message, namespaces, self.origin, &mut candidates);
         let mut found = Vec::new();
         for candidate in candidates {

@@ -7,7 +7,7 @@ use acquaint_ingest::IngestOptions;
 use acquaint_node::Node;
 use serde_json::{Value, json};
 
-use super::support::{caller, lookup, open};
+use super::support::{caller, export, lookup, open};
 
 const UUID: &str = "0f6e8580-6aa5-4145-a80a-1a5a5333ecab";
 
@@ -64,6 +64,8 @@ async fn sessions_are_no_logins() {
     }
     let profile = lookup(&node, "user_id:u1").await.unwrap();
     assert_eq!(profile.events.as_ref().unwrap().get("Seen"), Some(&20));
+    let exported = export(&node).await;
+    assert_eq!(exported.lines().filter(|line| line.starts_with("{\"profile\":")).count(), 1);
     // A former login without messages looks like a session, and still finds its customer.
     send(&node, Trust::Server, alias("before", "u1")).await;
     assert_eq!(lookup(&node, "user_id:before").await.unwrap().id, profile.id);
