@@ -17,11 +17,7 @@ from live_node import WAIT_SECONDS, Json, node
 from rows import figure, print_row
 
 PUBLIC_CHANNELS = {"web", "app"}
-# The channel of the kiosks and staff tablets.
-STORE = "store"
-# The generator's truth under other headers. In the second file, a household counts as one person.
-PERSONS, HOUSEHOLDS = "persons.csv", "households.csv"
-TRUTHS = {PERSONS: "messageId,person_id,household,cls", HOUSEHOLDS: "messageId,who,person_id,cls"}
+BASELINE = "flat matching"
 TOKEN = "accuracy-token"
 # The secret decides between equally strong links.
 WORKSPACE = f"""
@@ -41,9 +37,6 @@ class Shop:
         self.run(f"generate --customers {customers} --out shop.ndjson --truth truth.csv")
         rows = (folder / "truth.csv").read_text().splitlines()[1:]
         self.channels = {row.split(",")[0]: row.split(",")[3] for row in rows}
-        # The channel becomes the class of a message, so that a score can leave one out.
-        for name, header in TRUTHS.items():
-            (folder / name).write_text("\n".join([header, *rows]))
 
     def run(self, line: str, text: str = "") -> str:
         command = [self.program, *line.split()]
@@ -59,38 +52,35 @@ class Shop:
         own = [line for line in lines if self.channels[json.loads(line)["messageId"]] in channels]
         self.run(f"import - --url {url} --write-key {key}", "\n".join(own))
 
-    def ask(self, url: str, line: str) -> Json:
-        return json.loads(self.run(f"identity {line} --json --url {url} --token {TOKEN}"))
-
-    def score(self, url: str, channels: set[str], truth: str) -> Json:
-        classes = " ".join(f"--class {channel}" for channel in channels)
+    def score(self, url: str) -> Json:
+        line = f"identity score --truth truth.csv --json --url {url} --token {TOKEN}"
         deadline = time.monotonic() + WAIT_SECONDS
         while time.monotonic() < deadline:
-            score = self.ask(url, f"score --truth {truth} {classes}")
-            if any(one["notFound"] for one in score["messages"]["classes"].values()):
-                sys.exit(f"the node lacks messages: {score['messages']}")
-            if not score["messages"]["profilesPending"]:
+            score = json.loads(self.run(line))
+            messages = score["messages"]
+            if any(one["notFound"] for one in messages["classes"].values()):
+                sys.exit(f"the node lacks messages: {messages}")
+            if not messages["profilesPending"] and not messages["unattributed"]:
                 return score
             time.sleep(1)
         sys.exit(f"identity has not caught up in {WAIT_SECONDS} s")
 
-    def report(
-        self, url: str, id_: str, title: str, channels: set[str], truth: str = PERSONS
-    ) -> None:
-        score = self.score(url, channels, truth)
-        algorithm = self.ask(url, "rules")["serving"]["algorithm"]
-        mixed = 100 * score["persons"]["mixedShare"]
-        if truth == HOUSEHOLDS:
-            # The members of a household are to stay apart, so a recall would mislead.
-            details = {"mixed households, %": mixed}
-        else:
-            details = {
-                "recall": score["pairwise"]["recall"],
-                "mixed persons, %": mixed,
-                "most persons in a profile": score["largestProfile"]["persons"],
-            }
-        scores = figure("node", round(score["pairwise"]["precision"], 4), details=details)
-        print_row(id_, f"precision of algorithm {algorithm}, {title}", "", scores)
+
+def percent(harm: Json, share: str) -> float:
+    return round(100 * harm[share], 1)
+
+
+def print_score(score: Json) -> None:
+    for id_, title, share in [
+        ("harm", "harm: customers with another person's content", "harmedShare"),
+        ("preventable", "customers with preventable harm", "preventableShare"),
+        ("own", "own content", "ownContentShare"),
+    ]:
+        ours = figure("node", percent(score["harm"], share))
+        print_row(id_, title, "%", ours, figure(BASELINE, percent(score["flatMatching"], share)))
+    pairs = score["pairwise"]
+    precision = figure("node", round(pairs["precision"], 4), details={"recall": pairs["recall"]})
+    print_row("pairs", "pairwise precision", "", precision)
 
 
 def main(program: str, customers: int = 1_000) -> None:
@@ -100,15 +90,15 @@ def main(program: str, customers: int = 1_000) -> None:
         with node(program, enabled=False, sections=WORKSPACE) as (api, _):
             url = api.removesuffix("/v1")
             shop.send(url, "server-key", channels)
-            shop.report(url, "all", "for all messages", channels)
-            at_home = channels - {STORE}
-            shop.report(url, "without-store", "without the devices in stores", at_home)
-            shop.report(url, "households", "the same for whole households", at_home, HOUSEHOLDS)
+            print_score(shop.score(url))
         with node(program, enabled=False, sections=WORKSPACE) as (api, _):
             url = api.removesuffix("/v1")
             shop.send(url, "server-key", channels - PUBLIC_CHANNELS)
             shop.send(url, "public-key", PUBLIC_CHANNELS)
-            shop.report(url, "public", "if web and app prove no logins", channels)
+            harm = shop.score(url)["harm"]
+            details = {"own content": percent(harm, "ownContentShare")}
+            harmed = figure("node", percent(harm, "harmedShare"), details=details)
+            print_row("public", "harm if web and app prove no logins", "%", harmed)
 
 
 if __name__ == "__main__":

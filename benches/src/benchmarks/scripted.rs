@@ -17,9 +17,9 @@ pub(super) const ACCURACY: Benchmark = script(
     &[],
     "\
 A new workspace with the standard rules receives the 30,000 messages of a generated shop with 1,000
-customers. The shop has kiosks, shared tablets and mailboxes, typing errors and recycled phone
-numbers. It is synthetic, so [score](guides/scoring.md) your own data too. The figures do not depend
-on the machine. These commands repeat the first row:
+customers. The shop has kiosks, shared tablets and mailboxes, typing errors, recycled numbers, family
+cards, landlines and calls for others. Its rates are our estimates, so score your own data too. The
+figures do not depend on the machine. These commands repeat all rows but the last:
 
 ```sh
 acquaint generate --customers 1000 --out shop.ndjson --truth truth.csv
@@ -28,15 +28,11 @@ acquaint import shop.ndjson
 acquaint identity score --truth truth.csv
 ```
 
-- *Precision* is the share of the pairs of messages in one profile that are from one person.
-- *Recall* is the share of the pairs of messages from one person that are in one profile. It cannot
-  reach 1, because some visits have nothing that names their customer.
-- A person is *mixed* if any of their messages is in a profile with a message of someone else. One
-  anonymous search at a kiosk is enough, so the second row scores the same profiles without the
-  messages from kiosks and staff tablets.
-- The members of a household share tablets, mailboxes and phone numbers, and a message with only
-  these does not say whose it is. The third row counts a household as one person, so that it shows
-  the mixing of strangers.
+- [Scoring](guides/scoring.md) defines the figures. Less harm and more own content are better.
+- *Flat matching* is [our implementation](guides/scoring.md#the-baseline) of the rules that Segment
+  documents. Segment's product was not measured.
+- Some harm cannot be prevented. A purchase with nothing but the family's card looks like one of its
+  holder.
 - In the last row, the site and the app send with a public key, and prove no login.",
 );
 pub(super) const DUPLICATES: Benchmark = script(

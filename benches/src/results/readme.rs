@@ -79,22 +79,17 @@ fn speed(run: &Run) -> Option<String> {
 }
 
 fn accuracy(run: &Run) -> Option<String> {
-    let detail = |id: &str, name: &str| {
-        let mut details = run.row(id)?.node().details.iter();
-        details.find(|(own, _)| own == name).map(|(_, value)| number(*value))
+    let both = |id: &str| {
+        let row = run.row(id)?;
+        Some([row.node().median()?, row.others().first()?.median()?].map(number))
     };
-    let mixed = |id| detail(id, "mixed persons, %");
+    let [harm, flat_harm] = both("accuracy/harm")?;
+    let [own, flat_own] = both("accuracy/own")?;
     Some(format!(
-        "On a generated shop with kiosks and shared tablets, identity resolution has a pairwise precision of\n\
-         {} and a recall of {}. The recall is {} if the site and the app prove no logins. Of all\n\
-         persons, {} % have a message in a profile with someone else's, or {} % without the devices in\n\
-         stores. Without those devices, {} % of the households share a profile with another household.\n\
+        "On a generated shop with family cards, landlines, recycled numbers and calls for others, {harm} % of\n\
+         the customers have another person's order, conversation, trait or consent in their profile. The\n\
+         profiles have {own} % of their customers' own content. Our implementation of the rules that Segment\n\
+         documents gives {flat_harm} % and {flat_own} %.\n\
          [Four commands](docs/benchmarks.md#accuracy-of-identity) repeat the score.\n",
-        number(run.row("accuracy/all")?.node().median()?),
-        detail("accuracy/all", "recall")?,
-        detail("accuracy/public", "recall")?,
-        mixed("accuracy/all")?,
-        mixed("accuracy/without-store")?,
-        detail("accuracy/households", "mixed households, %")?,
     ))
 }
