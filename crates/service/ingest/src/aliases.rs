@@ -22,6 +22,7 @@ use crate::options::Ack;
 
 const LOGIN: &str = "user_id";
 const BROWSER: &str = "anonymous_id";
+const BLOCKED: &str = "one of them is blocked";
 
 /// The ends of an alias. One that is no valid identifier is absent.
 pub(crate) struct Alias {
@@ -108,6 +109,8 @@ fn between(context: &ReadContext<'_>, a: KeyId, b: KeyId) -> Result<Option<&'sta
         (Lookup::Profile(of_a), Lookup::Profile(of_b)) if a != b && of_a.root == of_b.root => {
             Ok(None)
         }
+        // A blocked previous id can lack the bond that an explanation would name.
+        (Lookup::Blocked { .. }, _) | (_, Lookup::Blocked { .. }) => Ok(Some(BLOCKED)),
         _ => Ok(in_words(&resolver.explain(a, b)?)),
     })
 }
@@ -121,7 +124,7 @@ fn in_words(explanation: &Explanation) -> Option<&'static str> {
         | Explanation::Unknown(_)
         | Explanation::Pending => return None,
         Explanation::SameVertex(_) => "they are one login already",
-        Explanation::Stopped(Stopped::Blocked(_), _) => "one of them is blocked",
+        Explanation::Stopped(Stopped::Blocked(_), _) => BLOCKED,
         Explanation::Stopped(..) => "one of them was seen with too many others",
         Explanation::NoPath => "the rules of identity keep them apart",
         Explanation::Refused(path) => match path.first().map(|refused| &refused.reason) {
