@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::{Class, Day, KeyId, ValueId, VertexRow};
-use crate::people::staff::evidence_of;
+use crate::people::login_evidence::evidence_of;
 use crate::store::graph::Graph;
 
 /// The limit of such days of one asset; the latest are kept.

@@ -4,6 +4,7 @@ pub(crate) mod candidates;
 pub(crate) mod co_occurrence;
 mod component;
 mod lent_days;
+mod login_evidence;
 pub(crate) mod mailbox;
 mod parties;
 pub(crate) mod partition;

@@ -15,9 +15,9 @@ use std::sync::Arc;
 
 use crate::model::{Class, Day, Evidence, IdentifierId, KeyId, Rules, Stage, ValueId, VertexRow};
 use crate::names::PersonName;
+use crate::people::login_evidence::{EVIDENCE_READ_MAX, evidence_of};
 use crate::people::parties::{Party, joined};
 use crate::people::replaced;
-use crate::people::staff::{EVIDENCE_READ_MAX, evidence_of};
 use crate::people::traits::{has_too_many, names_and_dates};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;

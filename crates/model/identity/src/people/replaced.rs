@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::{Class, Day, KeyId, Moment, Rank, Rules, Source, VertexRow};
-use crate::people::staff::evidence_of;
+use crate::people::login_evidence::evidence_of;
 use crate::store::graph::Graph;
 
 /// The statements of one source about one mailbox.

@@ -5,19 +5,15 @@
 //! - The class is a function of the login's most trusted evidence and of the set of kiosks.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use crate::model::{Class, Evidence, KeyId, RowKey, RowPrefix, Stage, VertexRow};
+use crate::model::{Class, Evidence, KeyId, RowPrefix, Stage, VertexRow};
+use crate::people::login_evidence::{EVIDENCE_READ_MAX, evidence_of};
 use crate::people::traits::{
     has_too_many, is_none_dominant, names_and_dates, people, people_by_first_name,
 };
 use crate::people::{lent_days, proxy, replaced};
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
-
-/// The number of evidence rows that decide about a login, the first in order of key. A clerk is
-/// detected after three customers, and serves thousands.
-pub(super) const EVIDENCE_READ_MAX: u16 = 256;
 
 /// Whether the class of a login can change because a strand of it appeared or disappeared.
 pub(crate) fn may_change_class<E>(
@@ -131,22 +127,6 @@ fn goes_by_several_names<E>(
         || are_many(people_by_first_name(&names, rules), min)
         || mailboxes >= rules.staff_foreign_min
             && are_many(people(&names, rules), rules.staff_foreign_min))
-}
-
-/// The most trusted evidence of a login, the first in order of key.
-pub(super) fn evidence_of<E>(
-    graph: &Graph<'_, E>,
-    login: KeyId,
-    row: &VertexRow,
-) -> Result<Vec<Arc<Evidence>>, E> {
-    let prefix = RowPrefix::VertexEvidenceOf(login, row.trust());
-    let mut found = Vec::new();
-    for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
-        if let RowKey::VertexEvidence { strand, source, .. } = key {
-            found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
-        }
-    }
-    Ok(found)
 }
 
 fn class<E>(graph: &mut Graph<'_, E>, login: KeyId, row: &VertexRow) -> Result<Class, E> {
