@@ -276,7 +276,7 @@ async fn an_opt_out_outlasts_the_later_grant_of_a_profile_that_was_another() {
 
     let config = Config { data_dir: edited.sample.data(), ..toml::from_str("").unwrap() };
     crate::convert(vec![edited.sample.data()], config, false).await.unwrap().unwrap();
-    let store = Store::open(&StoreOptions::new(edited.sample.data().join("db"))).unwrap();
+    let store = Store::open(&StoreOptions::new(edited.sample.data())).unwrap();
     let mut copies = Vec::new();
     for one in [first, second] {
         let range = KeyRange::interactions(one.workspace, &one.anchor);
