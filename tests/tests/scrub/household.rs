@@ -71,6 +71,8 @@ pub(super) async fn plant(server: &Server) -> Vec<String> {
         for (number, mut message) in (10..).zip(messages(phone, birthday)) {
             message.as_object_mut().unwrap().entry("userId").or_insert(json!("~1login"));
             message["messageId"] = json!(format!("~message{number}"));
+            // On the same day, the address of the family would replace the person's own.
+            let day = day + i32::from(message["traits"]["email"] == "family@example.com");
             message["timestamp"] = json!(format!("2026-01-{day}T10:{number}:00Z"));
             let text = message.to_string().replace('~', person);
             track(server, &text.parse().unwrap()).await;
