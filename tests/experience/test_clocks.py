@@ -24,7 +24,8 @@ def fired(shop: Shop) -> list[str]:
 
 
 def definitions_in_audit_log(shop: Shop) -> int:
-    return sum(one.get("object") in SEGMENTS for one in shop.ok("GET /v1/audit"))
+    definitions = [one for one in shop.ok("GET /v1/audit") if one["action"] == "put_segment"]
+    return sum(one["object"] in SEGMENTS for one in definitions)
 
 
 class Clocks(unittest.TestCase):

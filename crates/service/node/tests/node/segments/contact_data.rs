@@ -29,7 +29,8 @@ async fn a_separated_address_leaves_the_traits_until_the_undo() {
     let shop = Shop::new().await;
     let changed = json!({"email": "Vic@post.example", "phone": "(202) 555-0141", "tier": "gold"});
     shop.send(&[
-        hours_ago(2, identify("uma", json!({"email": "uma@post.example"}))),
+        // An address that is replaced on its only day would not be hers.
+        hours_ago(48, identify("uma", json!({"email": "uma@post.example"}))),
         hours_ago(1, identify("uma", changed)),
     ])
     .await;
