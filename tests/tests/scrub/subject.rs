@@ -43,10 +43,8 @@ async fn it_has_what_an_erasure_removes_and_no_text_of_the_partner() {
         assert_eq!(file.contains("<b>"), !flags.contains("html"));
     }
     let (certain, all) = (export(&server, ADA_KEY), export(&server, &format!("{ada} --inferred")));
-    assert_eq!((certain.summary.inferred_left_out, certain.summary.omissions.len()), (1, 3));
-    assert!(certain.accesses.is_empty());
-    let [omission] = &all.summary.omissions[..] else { panic!("{:?}", all.summary.omissions) };
-    assert!(omission.contains("is shared with others"), "{omission}");
+    assert_eq!((certain.summary.inferred_left_out, certain.summary.omissions.len()), (1, 2));
+    assert!(certain.accesses.is_empty() && all.summary.omissions.is_empty());
     assert!(all.accesses.iter().any(|access| access.action == "export_subject"));
     let masked = token(&server, "export,profiles:masked");
     check(

@@ -158,7 +158,8 @@ fn vertex_of(context: &ReadContext<'_>, namespace: &str, value: &str) -> Option<
 /// Whether an identifier that names no customer has a fact, or interactions that belong to nobody.
 fn keeps_data(context: &ReadContext<'_>, vertex: KeyId) -> Result<bool, Error> {
     Ok(match context.resolve(|resolver| resolver.lookup(vertex))? {
-        Lookup::Blocked { .. } => true,
+        // The id of a session is blocked too, but its aliases belong to the logins that they name.
+        Lookup::Blocked { profile } => !context.is_session(&profile)?,
         Lookup::Shared { profile, .. } => {
             let is_address = profile.members.iter().any(|one| !context.is_device(one.rank));
             is_address && !context.extent(&profile)?.is_empty()
