@@ -81,8 +81,8 @@ impl TokenForm {
 
 /// Whether a client has got the token for itself.
 ///
-/// Its subject is then the client (RFC 9068, and `cid` at Okta), or its object id at Entra ID. Auth0
-/// names the grant, and Keycloak has a service account for each client.
+/// Its subject is then the client (RFC 9068, and `cid` at Okta), or its object id at Entra ID.
+/// Auth0 names the grant, and Keycloak has a service account for each client.
 fn is_of_program(claims: &Value) -> bool {
     let is_subject = |name: &str| claims.get(name) == Some(&claims["sub"]);
     let client = claims["azp"].as_str().map(str::to_lowercase);

@@ -16,7 +16,8 @@ const ROWS_MAX: usize = 1_000;
 /// The arguments of `audit`.
 #[derive(Debug, Args)]
 pub(crate) struct Arguments {
-    /// Only requests about this customer, also under another profile: an identifier as namespace:value, or a profile id (pf_…)
+    /// Only requests about this customer, also under another profile: an identifier as
+    /// namespace:value, or a profile id (pf_…)
     #[arg(long, value_name = "KEY", value_parser = connect::key)]
     customer: Option<String>,
     /// Only requests with the access key that has this id

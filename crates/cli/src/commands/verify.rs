@@ -18,7 +18,8 @@ const FILE_BYTES_MAX: u64 = 16 << 20;
 /// The arguments of `verify`.
 #[derive(Debug, Args)]
 pub(crate) struct Arguments {
-    /// JSON file with the receipt of an erasure or the report of a wrong merge; - for standard input
+    /// JSON file with the receipt of an erasure or the report of a wrong merge; - for standard
+    /// input
     file: PathBuf,
     /// Public key of the workspace; without it the node is asked, which needs the scope erase
     #[arg(long, value_name = "KEY", allow_hyphen_values = true)]

@@ -24,8 +24,9 @@ const SHOWN_BYTES_MAX: usize = 128 << 10;
 const ROOM_WAIT_MAX: Duration = Duration::from_secs(1);
 
 impl Audit {
-    /// Runs a read, and records it if there is a cause. The read then gets a trail for the customers
-    /// in its answer. If the workspace fails closed, the answer waits until the record is durable.
+    /// Runs a read, and records it if there is a cause. The read then gets a trail for the
+    /// customers in its answer. If the workspace fails closed, the answer waits until the record is
+    /// durable.
     pub async fn recorded_read<T, F: Future<Output = Result<T, Error>>>(
         &self,
         caller: &Caller,

@@ -77,7 +77,8 @@ fn recycle_numbers(customers: &mut [Customer], seed: u64) {
     }
 }
 
-/// A helper is the last customer with a mobile number: a partner, or a relative who lives elsewhere.
+/// A helper is the last customer with a mobile number: a partner, or a relative who lives
+/// elsewhere.
 fn assign_helpers(customers: &mut [Customer], seed: u64) {
     let mut helper: Option<String> = None;
     for customer in customers {

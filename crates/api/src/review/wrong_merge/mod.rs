@@ -1,4 +1,5 @@
-//! The report of a wrong merge: when two people were one profile, and who saw the data of the other.
+//! The report of a wrong merge: when two people were one profile, and who saw the data of the
+//! other.
 
 mod outline;
 
@@ -57,7 +58,8 @@ pub struct WrongMergeBody {
 pub struct ExposedCustomerBody {
     /// The profile id.
     pub profile_id: String,
-    /// The strongest identifier, `namespace:value`. The rest of the report names the customer by it.
+    /// The strongest identifier, `namespace:value`. The rest of the report names the customer by
+    /// it.
     pub key: String,
     /// The name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -98,7 +100,8 @@ pub struct ExposedDataBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ExposedItemBody {
-    /// Its id. Without one, an order has that of its message, and a conversation its channel and day.
+    /// Its id. Without one, an order has that of its message, and a conversation its channel and
+    /// day.
     pub id: String,
     /// The time of its first message.
     pub time: String,

@@ -92,7 +92,8 @@ fn digits(text: &str) -> String {
     ascii_digits(text).chars().filter(char::is_ascii_digit).collect()
 }
 
-/// Whether a number in a text has the form of a phone number. Those of orders and parcels must stay.
+/// Whether a number in a text has the form of a phone number. Those of orders and parcels must
+/// stay.
 fn is_written_as_phone(number: &str) -> bool {
     let number = &*ascii_digits(number);
     let is_national = number.starts_with('0') && number.contains([' ', '-', ')', '/']);

@@ -100,8 +100,8 @@ pub struct WorkspaceConfig {
     pub audit: AuditReadsConfig,
 }
 
-/// The further reads of a workspace that the audit log has. It always has exports, lists, reads with
-/// a reason, and those of people and agents.
+/// The further reads of a workspace that the audit log has. It always has exports, lists, reads
+/// with a reason, and those of people and agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct AuditReadsConfig {

@@ -105,7 +105,8 @@ pub(super) struct Reading {
     /// CSV: what happens to a row that lacks its last cells; by default reject
     #[arg(long, value_name = "ACTION", value_parser = ["reject", "keep"])]
     short_rows: Option<String>,
-    /// Encoding of a file without a byte-order mark, such as windows-1250; by default UTF-8, and with --auto a guess
+    /// Encoding of a file without a byte-order mark, such as windows-1250; by default UTF-8, and
+    /// with --auto a guess
     #[arg(long, value_name = "LABEL", value_parser = acquaint_import::encoding_of)]
     encoding: Option<acquaint_import::Encoding>,
 }

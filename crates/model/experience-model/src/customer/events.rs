@@ -29,7 +29,8 @@ pub(super) fn counted<'a>(events: &[&'a Event], story: &Story) -> (Vec<&'a Event
     }));
     let mut by_name = ByName::new();
     let mut kept = Vec::with_capacity(events.len());
-    // The routine events of a page of a record share their shapes, which spares finding their lists.
+    // The routine events of a page of a record share their shapes, which spares finding their
+    // lists.
     let is_alike =
         |one: &&Event, next: &&Event| one.report.is_none() && Arc::ptr_eq(&one.shape, &next.shape);
     for same in events.chunk_by(is_alike) {

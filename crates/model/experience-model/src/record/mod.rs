@@ -27,7 +27,8 @@ pub struct Entry {
     pub arrival: Arrival,
     /// None for a message such as `identify`. It still has a place among the latest interactions.
     event: Option<Event>,
-    /// Its statements that stages read. They need the rules of its workspace, so its maker adds them.
+    /// Its statements that stages read. They need the rules of its workspace, so its maker adds
+    /// them.
     pub statements: Option<Statements>,
 }
 

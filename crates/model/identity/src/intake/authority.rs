@@ -17,9 +17,10 @@
 //! - If evidence has no authority to link its anchor to another person or number, that value says
 //!   nothing about the rest of the evidence. Its browser belongs to the anchor alone.
 //! - An alias does not say whether its previous id is a login or a browser, so it has the value as
-//!   both. That browser is a *guess*: it gains no trust, and the alias links it only if a server has
-//!   sent it in another message. Otherwise a former login would be a proved cookie for everybody.
-//!   The login is a guess too, and has no bonds while it is [a session](super::sessions).
+//!   both. That browser is a *guess*: it gains no trust, and the alias links it only if a server
+//!   has sent it in another message. Otherwise a former login would be a proved cookie for
+//!   everybody. The login is a guess too, and has no bonds while it is [a
+//!   session](super::sessions).
 //! - The result depends on the set of evidence, not on its order. If the trust of a vertex changes,
 //!   its less trusted evidence is counted again.
 

@@ -86,7 +86,8 @@ impl Description {
     }
 }
 
-/// The first value of each side, if both have values and each of one differs from each of the other.
+/// The first value of each side, if both have values and each of one differs from each of the
+/// other.
 fn all_differ<'a>(
     mut a: impl Iterator<Item = &'a String> + Clone,
     mut b: impl Iterator<Item = &'a String> + Clone,

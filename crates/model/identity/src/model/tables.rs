@@ -44,8 +44,8 @@ pub struct VertexRow {
     /// The number of distinct devices per namespace in which mails to it were opened, or of the
     /// receivers of such mails.
     pub mails: SortedMap<Rank, u32>,
-    /// Of a person: the numbers of its browsers with messages of their own, for its links, its mails
-    /// and its claims. Each pair counts those with a message from a server, and the others.
+    /// Of a person: the numbers of its browsers with messages of their own, for its links, its
+    /// mails and its claims. Each pair counts those with a message from a server, and the others.
     pub used_browsers: [[u32; 2]; 3],
     /// The number of distinct names and birth dates.
     pub traits: u32,

@@ -14,8 +14,8 @@ const DAYS_MAX: usize = 64;
 
 type DaysByAsset = BTreeMap<KeyId, BTreeSet<Day>>;
 
-/// Those days by device or browser, unless the login was given the contacts of its holder there, too.
-/// A phone or card of the holder has the days on which it was given with the name of another.
+/// Those days by device or browser, unless the login was given the contacts of its holder there,
+/// too. A phone or card of the holder has the days on which it was given with the name of another.
 pub(super) fn of<E>(
     graph: &Graph<'_, E>,
     (login, row): (KeyId, &VertexRow),

@@ -1,4 +1,5 @@
-//! Answers from the stored partition: lookups, explanations, subgraphs, merges, changes of profiles.
+//! Answers from the stored partition: lookups, explanations, subgraphs, merges, changes of
+//! profiles.
 
 pub(crate) mod claims;
 pub(crate) mod explain;

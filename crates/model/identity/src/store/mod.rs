@@ -1,4 +1,4 @@
-//! Rows in memory: the overlay with the writes of one command, and complete graphs.
+//! Graphs in memory: the part that one command reads and changes, and complete ones.
 
 pub(crate) mod bonds;
 pub(crate) mod decoded;

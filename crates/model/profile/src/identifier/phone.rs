@@ -137,8 +137,8 @@ fn digits(text: &str) -> usize {
 }
 
 /// Whether a character is phone punctuation: white space, dashes, brackets, dots, slashes, or one
-/// of the invisible marks that address books add around numbers. Japanese keyboards write their long
-/// vowel mark for a dash.
+/// of the invisible marks that address books add around numbers. Japanese keyboards write their
+/// long vowel mark for a dash.
 fn is_punctuation(c: char) -> bool {
     c.is_whitespace()
         || is_invisible(c)

@@ -96,7 +96,8 @@ impl Reports {
         };
         let mut chunks = self.stream_recorded(caller, self.export_times(), write).await?;
         // An unknown or shared key is an error of the request, not one within its response. The
-        // search of a large workspace takes longer than a request may, so its response begins first.
+        // search of a large workspace takes longer than a request may, so its response begins
+        // first.
         if let Ok(Err(_)) = tokio::time::timeout(RESPONSE_WAIT, found).await {
             chunks.recv().await.transpose()?;
         }

@@ -30,7 +30,8 @@ pub(super) fn of_keys(
     for key in keys {
         match context.profile_with_claims(key) {
             Ok(view) => views.push(view),
-            // A split can leave one of its own keys shared, such as a tablet. The other key will do.
+            // A split can leave one of its own keys shared, such as a tablet. The other key will
+            // do.
             Err(
                 error @ (Error::Shared { .. }
                 | Error::Refused { code: ErrorCode::IdentifierBlocked, .. }),

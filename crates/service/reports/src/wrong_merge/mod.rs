@@ -1,4 +1,5 @@
-//! The report of a wrong merge: when two people were one profile, and who saw the data of the other.
+//! The report of a wrong merge: when two people were one profile, and who saw the data of the
+//! other.
 //!
 //! ```text
 //! two profiles ─► messages and facts around them ─► replay ─► periods ─┬─► data, notes, consents

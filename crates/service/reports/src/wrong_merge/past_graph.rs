@@ -28,7 +28,8 @@ pub(super) enum Event {
     Rules(usize),
 }
 
-/// All events in the order of their times. The first epoch has none, since it serves from the start.
+/// All events in the order of their times. The first epoch has none, since it serves from the
+/// start.
 pub(super) fn events(inputs: &Inputs, epochs: &[Epoch]) -> Vec<(Timestamp, Event)> {
     let messages = inputs.messages.iter().enumerate();
     let mut events = Vec::from_iter(messages.map(|(at, one)| (one.received, Event::Message(at))));

@@ -111,7 +111,8 @@ impl Reader {
             // The object of another read is a customer token, of which each chat has its own.
             object: Some(row.object.clone()).filter(|object| is_list && !object.is_empty()),
             asked_for,
-            // A token for one customer also works in the tools of an agent, which are a surface too.
+            // A token for one customer also works in the tools of an agent, which are a surface
+            // too.
             is_customer: Surface::named(&row.surface) == Surface::Page
                 || !is_list && row.object.starts_with(CUSTOMER_TOKEN_ID_PREFIX),
             is_certain: profile.is_some(),
