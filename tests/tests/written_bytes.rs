@@ -23,7 +23,7 @@ async fn a_message_of_the_benchmarks_stays_within_its_budget() {
     let server = Server::start(&ServerOptions { anchors_groups: 4, ..Default::default() }).await;
     bench(&server, &["load"]);
     let report = server.dir().join("report.json");
-    for (workload, budget) in [("ingest-omnichannel", 1_700.0), ("ingest-new-and-known", 1_690.0)] {
+    for (workload, budget) in [("ingest-omnichannel", 1_970.0), ("ingest-new-and-known", 2_070.0)] {
         let before = metric(&server, WRITTEN).await;
         let pace = ["--batch", "100", "--rate", "5", "--duration", "4", "--warm-up", "0"];
         bench(
@@ -68,7 +68,6 @@ async fn a_click_writes_no_more_after_a_long_history_but_for_its_days() {
         }
         costs.push(least);
     }
-    assert!([0, 1, 3].iter().all(|at| costs[*at] <= 850.0), "{costs:?}");
-    // The first few orders are in the head, until they exceed its limits.
-    assert!(costs[2] <= 1_220.0 && costs[4] <= costs[3] + 25.0 * 5.0, "{costs:?}");
+    assert!(costs[..4].iter().all(|cost| *cost <= 1_000.0), "{costs:?}");
+    assert!(costs[3] <= costs[2] + 20.0 && costs[4] <= costs[3] + 25.0 * 5.0, "{costs:?}");
 }

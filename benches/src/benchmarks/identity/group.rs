@@ -32,7 +32,7 @@ fn observe(store: &Store, changed: &[Evidence], rules: &Rules) -> Took {
     let mut writing = Duration::ZERO;
     loop {
         let begun = Instant::now();
-        PARTITION.write(effects.writes, &mut batch);
+        PARTITION.write(effects.vertices, effects.writes, &mut batch);
         batch.commit().expect("the store can be written");
         writing += begun.elapsed();
         if !is_pending {

@@ -165,7 +165,7 @@ pub fn shares(stream: &Stream, rules: &Rules) -> Shares {
         let (changed, without_effect) = strands.add(stream.messages(1, index..index + 1, rules));
         nothing += without_effect;
         let Ok(effects) = Resolver::new(&memory, rules).observe(&changed);
-        match effects.writes.len() {
+        match effects.writes.len() + effects.vertices.len() {
             _ if changed.is_empty() => {}
             1 => evidence_only += 1,
             _ => graph += 1,

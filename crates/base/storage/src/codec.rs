@@ -41,10 +41,17 @@ pub trait Stored: Serialize + DeserializeOwned {
 
 /// Encodes a value.
 pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
-    yield_to_lookups();
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
+    encode_in(value, &mut bytes);
+    bytes
+}
+
+/// Encodes a value in the place of what a buffer has.
+pub(crate) fn encode_in<'b, T: Stored>(value: &T, bytes: &'b mut Vec<u8>) -> &'b [u8] {
+    yield_to_lookups();
+    bytes.clear();
     bytes.extend([T::VERSION, PLAIN]);
-    bincode::serde::encode_into_std_write(value, &mut bytes, bincode::config::standard())
+    bincode::serde::encode_into_std_write(value, bytes, bincode::config::standard())
         .expect("a stored type has only sequences of known length, and memory takes every write");
     bytes
 }
@@ -83,6 +90,11 @@ impl<'a> Body<'a> {
             _ => (0, format!("a value of {} bytes is too short", bytes.len())),
         };
         Err(Error::Decode { name: T::NAME, version, message })
+    }
+
+    /// The size of the fields that are not decoded yet.
+    pub(crate) fn bytes_left(&self) -> usize {
+        self.rest.len()
     }
 }
 

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use acquaint_fuzz::Target;
+use acquaint_identity::Vertex;
 use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
@@ -12,19 +13,18 @@ use crate::command::{
     AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
 };
-use crate::compact::{Compactor, Expander};
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
-use crate::layout::Pack;
 use crate::row::{
     AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, DeadLetterRow,
     DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition,
-    FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
-    OfThingRow, OutboxRow, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow,
-    RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
-    StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
-    WebhookRow, WorkspaceNameRow, WorkspaceRow,
+    FeedSpan, FenceRow, Head, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow,
+    NotableRow, OfThingRow, OutboxRecord, PayloadRow, PositionRow, QuotasRow, ReadingRow,
+    RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow,
+    StoredBytesRow, StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow,
+    WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
 };
-use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
+use crate::store::compression::{Compressor, Expander};
+use crate::{Family, GroupId, Key, Manifest, SlotMap, describe, expanded_record};
 
 /// The memory for a value with a damaged length, and for the value in its place.
 const BYTES_MAX: u64 = 2 * VALUE_BYTES_MAX as u64;
@@ -75,7 +75,7 @@ const TYPES: &[NamedType] = types![
     NodeRow,
     NotableRow,
     OfThingRow,
-    OutboxRow,
+    OutboxRecord,
     PositionRow,
     QuotasRow,
     RegistryCommand,
@@ -100,6 +100,8 @@ const TYPES: &[NamedType] = types![
     FenceRow,
     SubscriptionRow,
     TransitionsRow,
+    Head,
+    Vertex,
 ];
 
 /// The lines of a frozen file: a name, and bytes.
@@ -134,30 +136,18 @@ fn stored_values() {
 }
 
 #[test]
-fn packs() {
-    let corpus = frozen("records.txt").into_iter().map(|(_, record)| record);
-    // The keys of the frozen records are no longer than this one.
-    let decode = |record: &[u8]| Pack::decode(&[7; 32], record);
-    Target::new("packs", corpus.filter(|record| decode(record).is_ok()), 10_000).test(|input| {
-        let Ok(pack) = decode(input) else { return false };
-        let again = Pack::encode(pack.spilled(), &pack.rows().collect::<Vec<_>>());
-        assert!(again.rows().eq(pack.rows()) && again.spilled() == pack.spilled());
-        assert_eq!(pack.without_marks().spilled(), pack.spilled());
-        true
+fn compressed_records() {
+    let record = |value: &[u8]| Compressor::default().record(value).to_vec();
+    let corpus = values().into_iter().map(|(_, value)| record(&value));
+    Target::new("compressed records", corpus, 10_000).bytes_max(BYTES_MAX).test(|input| {
+        assert_eq!(Expander::default().value(&record(input)).ok(), Some(input));
+        let expanded = expanded_record(input);
+        let value = Expander::default().value(input).map(<[u8]>::to_vec);
+        value.is_ok_and(|value| {
+            assert!(value == input || value == expanded);
+            true
+        })
     });
-}
-
-#[test]
-fn compact_forms() {
-    let (mut corpus, key) = (frozen("records.txt"), [7; 80]);
-    corpus.extend(frozen("values.txt"));
-    Target::new("compact forms", corpus.into_iter().map(|(_, bytes)| bytes), 10_000).test(
-        |input| {
-            let record = Compactor::default().record(&key, input).to_vec();
-            assert_eq!(Expander::default().value(&key, &record).ok(), Some(input));
-            Expander::default().value(&key, input).is_ok()
-        },
-    );
 }
 
 /// Keys of every family and kind.

@@ -1,34 +1,22 @@
-//! Access to the rows of a workspace's identity graph.
+//! Access to the records of a workspace's identity graph.
 
-use acquaint_identity::{Reader, RowKey, RowPrefix, RowValue};
-use acquaint_profile::WorkspaceId;
+use std::sync::Arc;
 
-use crate::{Batch, Error, GroupId, Key, KeyRange, Order, Read, codec, row::IdentityRow};
+use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, Vertex};
 
-/// The identity partition of a workspace under the rules of one epoch. Its rows include the inputs,
-/// which all epochs share.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PartitionId {
-    /// The Raft group that stores the rows.
-    pub group: GroupId,
-    /// The workspace.
-    pub workspace: WorkspaceId,
-    /// The epoch of the rules.
-    pub epoch: u32,
-}
+use crate::{Batch, Error, Key, KeyRange, Order, PartitionId, Read, row::IdentityRow};
 
 impl PartitionId {
-    /// The key of a row.
-    pub fn key(&self, row: RowKey) -> Key {
-        Key::identity(self.group, self.workspace, self.epoch, row)
-    }
-
-    /// Writes rows. A missing value deletes the row.
+    /// Writes the vertices and the loose rows of a decision. A missing value is a deletion.
     pub fn write(
         &self,
-        rows: impl IntoIterator<Item = (RowKey, Option<RowValue>)>,
+        vertices: Vec<(KeyId, Option<Arc<Vertex>>)>,
+        rows: Vec<(RowKey, Option<RowValue>)>,
         batch: &mut Batch<'_>,
     ) {
+        for (vertex, record) in vertices {
+            batch.set_vertex(*self, vertex, record);
+        }
         for (row, value) in rows {
             match value {
                 Some(value) => batch.put(&self.key(row), &IdentityRow(value)),
@@ -54,44 +42,55 @@ impl<'a, R: Read> Graph<'a, R> {
 impl<R: Read> Reader for Graph<'_, R> {
     type Error = Error;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Error> {
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.rows.vertex(self.partition, vertex)
+    }
+
+    fn vertices(&self, vertices: &[KeyId]) -> Result<Vec<Option<Arc<Vertex>>>, Error> {
+        self.rows.vertices(self.partition, vertices)
+    }
+
+    fn vertices_from(
+        &self,
+        first: KeyId,
+        limit: usize,
+    ) -> Result<Vec<(KeyId, Arc<Vertex>)>, Error> {
+        let PartitionId { group, workspace, epoch } = self.partition;
+        let all = KeyRange::vertices(group, workspace, epoch);
+        let range = all.starting_at(&self.partition.vertex_key(first));
+        let with_id = |(key, record)| match key {
+            Key::Vertex { vertex, .. } => Some((vertex, Arc::new(record))),
+            _ => None,
+        };
+        Ok(self.rows.scan_records(&range, limit)?.into_iter().filter_map(with_id).collect())
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, Error> {
         Ok(self.rows.get(&self.partition.key(*key))?.map(|IdentityRow(value)| value))
     }
 
-    fn multi_get(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Error> {
+    fn loose_rows(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Error> {
         let keys: Vec<Key> = keys.iter().map(|key| self.partition.key(*key)).collect();
         let rows = self.rows.multi_get(&keys)?.into_iter();
         Ok(rows.map(|row| row.map(|IdentityRow(value)| value)).collect())
     }
 
-    fn scan(
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
-    ) -> Result<Vec<(RowKey, RowValue)>, Error> {
-        self.scan_with(prefix, after, limit, &|_| None)
-    }
-
-    fn scan_with(
-        &self,
-        prefix: &RowPrefix,
-        after: Option<&RowKey>,
-        limit: usize,
-        known: &dyn Fn(&RowKey) -> Option<RowValue>,
     ) -> Result<Vec<(RowKey, RowValue)>, Error> {
         let PartitionId { group, workspace, epoch } = self.partition;
         let mut range = KeyRange::identity(group, workspace, epoch, prefix);
         if let Some(after) = after {
             range = range.after(&self.partition.key(*after));
         }
-        let mut rows = Vec::new();
-        for (key, bytes) in self.rows.scan_bytes(&range, Order::Ascending, limit)? {
-            if let Key::Identity { row, .. } = Key::decode(&key)? {
-                let decode = || codec::decode(&bytes).map(|IdentityRow(value)| value);
-                rows.push((row, known(&row).map_or_else(decode, Ok)?));
-            }
-        }
-        Ok(rows)
+        let of_graph = |(key, IdentityRow(value))| match key {
+            Key::Identity { row, .. } => Some((row, value)),
+            _ => None,
+        };
+        let rows = self.rows.scan(&range, Order::Ascending, limit)?;
+        Ok(rows.into_iter().filter_map(of_graph).collect())
     }
 }

@@ -7,10 +7,12 @@
 
 use std::{fmt::Debug, ops::ControlFlow};
 
+use acquaint_identity::Vertex;
 use rocksdb::ReadOptions;
 
+use crate::row::Head;
 use crate::{
-    Error, GroupId, Key, KeyRange, Order, SlotMap, Store,
+    Anchor, Error, GroupId, Key, KeyRange, Order, SlotMap, Store,
     codec::{self, Stored},
     command::{AnchorsCommand, IdentityCommand, RegistryCommand},
     keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, hex, parse_log_key},
@@ -18,7 +20,7 @@ use crate::{
         AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, DeadLetterRow,
         DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FenceRow,
         IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OfThingRow,
-        OutboxRow, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow,
+        OutboxRecord, PayloadRow, PositionRow, QuotasRow, ReadingRow, RefoldSumsRow, RefoldsRow,
         RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
         StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
         WebhookRow, WorkspaceNameRow, WorkspaceRow,
@@ -74,7 +76,8 @@ impl Store {
         Ok(count)
     }
 
-    /// Calls `row` with each key and value that starts with `prefix`, until it breaks.
+    /// Calls `row` with each key and value that starts with `prefix`, until it breaks. A head or
+    /// a vertex is given as its parts, each with the key that it would have as a loose row.
     pub fn inspect(
         &self,
         family_to_show: Family,
@@ -83,7 +86,14 @@ impl Store {
     ) -> Result<(), Error> {
         let range = KeyRange::with_prefix(prefix.to_vec());
         match family_to_show {
-            Family::Data => return self.view().sweep(&range, row),
+            Family::Data => {
+                return self.view().sweep(&range, |key, value| match parts(key, value) {
+                    Some(parts) => {
+                        parts.iter().try_for_each(|(key, part)| row(&key.encode(), part))
+                    }
+                    None => row(key, value),
+                });
+            }
             Family::Log => return self.for_each_log(&range, Order::Ascending, row),
             Family::Meta => {}
         }
@@ -93,6 +103,22 @@ impl Store {
         for_each(rows, Order::Ascending, self.read_error("read a range"), |key, value| {
             if key.starts_with(prefix) { row(key, value) } else { ControlFlow::Break(()) }
         })
+    }
+}
+
+/// The parts of a head or a vertex. A damaged one has none, so that it is shown as it is.
+fn parts(key: &[u8], value: &[u8]) -> Option<Vec<(Key, Vec<u8>)>> {
+    match Key::decode(key).ok()? {
+        Key::Head { workspace, anchor, .. } => {
+            Some(Anchor::new(workspace, anchor).parts(&codec::decode(value).ok()?))
+        }
+        Key::Vertex { group, workspace, epoch, vertex } => {
+            let encoded = |(row, value)| {
+                (Key::identity(group, workspace, epoch, row), codec::encode(&IdentityRow(value)))
+            };
+            Some(codec::decode::<Vertex>(value).ok()?.rows(vertex).map(encoded).collect())
+        }
+        _ => None,
     }
 }
 
@@ -150,12 +176,14 @@ fn describe_entry(group: GroupId, value: &[u8]) -> String {
 
 fn describe_row(key: &Key, value: &[u8]) -> String {
     match key {
+        Key::Head { .. } => show::<Head>(value),
+        Key::Vertex { .. } => show::<Vertex>(value),
         Key::Interaction { .. } => show::<InteractionRow>(value),
         Key::Seen { .. } => show::<SeenRow>(value),
         Key::Rollup { .. } | Key::RollupOverflow { .. } => show::<RollupRow>(value),
         Key::Strand { .. } => show::<StrandRow>(value),
         Key::StrandInteraction { .. } => show::<StrandInteractionRow>(value),
-        Key::Outbox { .. } => show::<OutboxRow>(value),
+        Key::Outbox { .. } => show::<OutboxRecord>(value),
         Key::Watermark { .. } => show::<WatermarkRow>(value),
         Key::Identity { .. } => show::<IdentityRow>(value),
         Key::Workspace { .. } => show::<WorkspaceRow>(value),

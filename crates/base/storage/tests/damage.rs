@@ -197,7 +197,7 @@ fn a_store_that_is_never_verified_compacts_after_many_starts() {
         batch.put(&Key::Outbox { group: GROUP, index: 0, seq: 0 }, &FeedPosition { index, seq: 0 });
         batch.commit().unwrap();
         let tables = |family| store.property(family, "rocksdb.num-files-at-level0").unwrap();
-        ["packs", "history", "rows"].map(tables).into_iter().flatten().sum::<u64>()
+        ["current", "history", "rows"].map(tables).into_iter().flatten().sum::<u64>()
     });
     let unmerged = Vec::from_iter(unmerged);
     assert!(unmerged[40] >= 40 && unmerged[54] < 36, "{unmerged:?}");

@@ -342,7 +342,7 @@ fn a_store_of_another_format_is_refused_and_no_file_changes() {
         let paths = fs::read_dir(dir.join("db")).unwrap().map(|file| file.unwrap().path());
         BTreeMap::from_iter(paths.map(|path| (path.clone(), fs::read(path).unwrap())))
     };
-    let ours = ["log", "meta", "packs", "history", "rows"];
+    let ours = ["log", "meta", "current", "history", "rows"];
     for (format, families) in [(FORMAT - 1, &["meta", "other"][..]), (FORMAT + 1, &ours[..])] {
         let dir = tempfile::tempdir().unwrap();
         let mut options = rocksdb::Options::default();

@@ -43,7 +43,7 @@ fn evidence(numbers: &BTreeSet<u8>, day: u32) -> Evidence {
 }
 
 fn write(batch: &mut Batch<'_>, effects: &Effects) {
-    PARTITION.write(effects.writes.clone(), batch);
+    PARTITION.write(effects.vertices.clone(), effects.writes.clone(), batch);
 }
 
 /// Does all pending work in both graphs and compares every decision.

@@ -35,7 +35,7 @@ fn graph_row(table: u64, part: u8, a: [u8; 16], b: [u8; 16]) -> RowKey {
 fn key() -> impl Strategy<Value = Key> {
     let place = (prop_oneof![0..2u16, Just(4095u16)], 0..3u32, id());
     let time = prop_oneof![any::<i64>(), -2..2i64];
-    let anchored = (0..6u8, place, id(), id(), time).prop_map(
+    let anchored = (0..7u8, place, id(), id(), time).prop_map(
         |(kind, (slot, workspace, anchor), a, b, time)| {
             let (slot, workspace, anchor) =
                 (Slot::new(slot).unwrap(), WorkspaceId(workspace), IdentifierId(anchor));
@@ -62,6 +62,7 @@ fn key() -> impl Strategy<Value = Key> {
                 },
                 3 => Key::Strand { slot, workspace, anchor, strand: StrandId(a) },
                 4 => Key::RollupOverflow { slot, workspace, anchor, day: None },
+                5 => Key::Head { slot, workspace, anchor },
                 _ => Key::StrandInteraction {
                     slot,
                     workspace,
@@ -74,13 +75,19 @@ fn key() -> impl Strategy<Value = Key> {
         },
     );
     let grouped =
-        (0..5u8, 0..3u16, number(), 0..3u32, id(), id()).prop_map(|(kind, k, index, seq, a, b)| {
+        (0..6u8, 0..3u16, number(), 0..3u32, id(), id()).prop_map(|(kind, k, index, seq, a, b)| {
             match kind {
                 0 => Key::Fence { group: GroupId::Anchors(k) },
                 1 => Key::Outbox { group: GroupId::Anchors(k), index, seq },
                 2 => Key::Watermark {
                     identity: GroupId::Identity(k),
                     from: GroupId::Anchors(seq as u16),
+                },
+                4 => Key::Vertex {
+                    group: GroupId::Identity(k),
+                    workspace: WorkspaceId(seq),
+                    epoch: 1 + seq / 2,
+                    vertex: KeyId(a),
                 },
                 3 => Key::Workspace { id: WorkspaceId(seq) },
                 _ => {

@@ -101,8 +101,6 @@ fn run_batch<'a>(
                 assert_eq!(batch.contains(&key(*number)).unwrap(), wanted.is_some());
             }
             Operation::Fetch(from, to) => {
-                let keys: Vec<Key> = (*from..*to).map(key).collect();
-                batch.fetch(&keys).unwrap();
                 // Each key twice, and not in order.
                 let numbers = || (*from..*to).rev().chain(*from..*to);
                 let keys: Vec<Key> = numbers().map(key).collect();

@@ -3,9 +3,9 @@
 
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::rollup::{PartReader, Parts, TraitRule, TraitRules};
-use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
+use acquaint_profile::{IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
 use acquaint_storage::{
-    Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
+    Anchor, Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
     StoreOptions, row::RollupRow,
 };
 use proptest::prelude::*;
@@ -15,9 +15,9 @@ use tempfile::TempDir;
 use crate::samples;
 
 const GROUP: GroupId = GroupId::Anchors(0);
-const DAY: Day = Day(20_119);
 const ID: RollupId =
-    RollupId { workspace: samples::WORKSPACE, anchor: IdentifierId([0xA1; 16]), day: Some(DAY) };
+    RollupId { workspace: samples::WORKSPACE, anchor: IdentifierId([0xA1; 16]), day: None };
+const ANCHOR: Anchor = Anchor { workspace: ID.workspace, id: ID.anchor };
 
 struct Stored {
     store: Store,
@@ -35,16 +35,17 @@ impl Stored {
     /// Applies one command, and compares the result with the sum. Returns the changed rows.
     fn apply(&mut self, interactions: &[Interaction]) -> usize {
         let mut batch = self.store.batch(GROUP);
-        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        let mut update = RollupUpdate::begin(ID, &mut batch).unwrap();
         for interaction in interactions {
             let added = RollupRow::new(Rollup::of(interaction), true);
             assert_eq!(update.add(&added, &batch).unwrap(), self.sum.overrules(&added.rollup));
             self.sum.merge(&added.rollup);
         }
-        update.write(&mut batch);
+        update.write(&mut batch).unwrap();
         let changed = batch.len();
         batch.commit().unwrap();
-        let bytes = self.rows().iter().map(|(_, value)| value.len()).sum();
+        // The head ends with the bytes of its empty tables.
+        let bytes = self.rows().iter().map(|(_, value)| value.len()).sum::<usize>() - 7;
         let expected = (RollupRow::new(self.sum.clone(), true), bytes);
         assert!(self.read().unwrap() == expected);
         changed
@@ -56,8 +57,8 @@ impl Stored {
 
     fn read_parts(&self, reader: &PartReader) -> Result<(RollupRow, usize), Error> {
         let view = self.store.view();
-        let sized = |row: &[u8]| Ok((RollupRow::decode_parts(row, reader)?, row.len()));
-        ID.complete(&view, view.get_bytes(&ID.key(), sized)?.unwrap(), reader)
+        let main = Anchor::totals(&[ANCHOR], &view, reader)?.pop().flatten();
+        ID.complete(&view, main.unwrap(), reader)
     }
 
     /// All rows of the store.
@@ -105,9 +106,9 @@ fn a_reader_of_some_parts_gets_those_of_the_whole() {
     let (mut stored, aliases) = (Stored::new(), Aliases::default());
     let mut batch_of = |rollup: Rollup| {
         let mut batch = stored.store.batch(GROUP);
-        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        let mut update = RollupUpdate::begin(ID, &mut batch).unwrap();
         update.add(&RollupRow::new(rollup, true), &batch).unwrap();
-        update.write(&mut batch);
+        update.write(&mut batch).unwrap();
         batch.commit().unwrap();
         stored.sum = stored.read().unwrap().0.rollup;
         for bits in 0..32 {
@@ -210,7 +211,7 @@ fn check_long_ledger(event: &str, properties: &Value) {
     let (stored, aliases) = (Stored::new(), Aliases::default());
     let add = |numbers: std::ops::Range<usize>| {
         let mut batch = stored.store.batch(GROUP);
-        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        let mut update = RollupUpdate::begin(ID, &mut batch).unwrap();
         for number in numbers {
             let mut properties = properties.clone();
             properties["order_id"] = number.into();
@@ -218,7 +219,7 @@ fn check_long_ledger(event: &str, properties: &Value) {
             let rollup = Rollup::of(&order).with_story(&Reading::of(&order, &aliases));
             update.add(&RollupRow::new(rollup, false), &batch).unwrap();
         }
-        update.write(&mut batch);
+        update.write(&mut batch).unwrap();
         batch.commit().unwrap();
         (stored.rows().len(), stored.read().unwrap().0)
     };
@@ -234,7 +235,7 @@ fn the_division_is_frozen() {
     let in_main_row = |count: usize| {
         let mut stored = Stored::new();
         stored.apply(&[message(Kind::Identify, 0, &traits(10..10 + count, 28))]);
-        let main: RollupRow = stored.store.view().get(&ID.key()).unwrap().unwrap();
+        let main = stored.store.view().head(ANCHOR).unwrap().total().unwrap().clone();
         main.rollup.traits.entries.into_keys().next_back().unwrap().subject
     };
     // Each of these traits has 64 bytes.
@@ -248,10 +249,10 @@ fn a_lost_overflow_row_is_an_error_where_it_is_needed() {
     let mut batch = stored.store.batch(GROUP);
     batch.delete(&Key::decode(&stored.rows()[1].0).unwrap());
     batch.commit().unwrap();
-    assert!(stored.read().unwrap_err().to_string().ends_with("day=20119 overflow"));
+    assert!(stored.read().unwrap_err().to_string().ends_with("whole overflow"));
 
-    let batch = stored.store.batch(GROUP);
-    let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+    let mut batch = stored.store.batch(GROUP);
+    let mut update = RollupUpdate::begin(ID, &mut batch).unwrap();
     let mut add = |one| update.add(&RollupRow::new(Rollup::of(&one), false), &batch);
     assert!(add(samples::tracked()).is_ok());
     assert!(matches!(add(samples::identified()), Err(Error::MissingRow { .. })));

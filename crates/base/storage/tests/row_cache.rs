@@ -15,15 +15,15 @@ fn open() -> (TempDir, Store, [Key; KEYS]) {
     let directory = tempfile::tempdir().unwrap();
     let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
     let (workspace, identity) = (WorkspaceId(1), GroupId::Identity(0));
-    let rollup = |byte| {
+    let head = |byte| {
         let anchor = IdentifierId([byte; 16]);
-        Key::Rollup { slot: Slot::of(&anchor), workspace, anchor, day: None }
+        Key::Head { slot: Slot::of(&anchor), workspace, anchor }
     };
     let of_graph = |row| Key::identity(identity, workspace, 1, row);
     let keys = [
-        rollup(0),
-        rollup(1),
-        rollup(2),
+        head(0),
+        head(1),
+        head(2),
         Key::StoredBytes { group: GROUP, workspace },
         Key::Watermark { identity, from: GROUP },
         of_graph(RowKey::Epochs),
@@ -65,8 +65,7 @@ proptest! {
                 2 => prop_assert_eq!(view.get(&keys[key]).unwrap(), then[key]),
                 3 => prop_assert_eq!(view.multi_get(&keys).unwrap(), then.to_vec()),
                 _ => {
-                    let mut batch = store.batch(GROUP);
-                    batch.fetch(&keys[..number * KEYS / 2]).unwrap();
+                    let batch = store.batch(GROUP);
                     prop_assert_eq!(batch.get(&keys[key]).unwrap(), model[key]);
                 }
             }

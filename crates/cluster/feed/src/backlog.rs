@@ -103,7 +103,10 @@ impl Counted {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use acquaint_storage::{GroupId, Key, Store, StoreOptions};
+    use acquaint_identity::{Evidence, IdentifierId, Source, StrandId};
+    use acquaint_profile::WorkspaceId;
+    use acquaint_storage::row::{Causes, OutboxRecord, OutboxRow};
+    use acquaint_storage::{GroupId, Store, StoreOptions};
 
     use super::*;
 
@@ -113,13 +116,14 @@ mod tests {
         FeedPosition { index, seq: 0 }
     }
 
-    /// Writes rows. Only their keys matter.
+    /// Writes rows, many in each record. Only their positions matter.
     fn put(store: &Store, indexes: std::ops::Range<u64>) {
+        let (strand, anchor) = (StrandId([1; 16]), IdentifierId([2; 16]));
+        let evidence = Evidence::new(strand, Source("web".to_owned()), anchor, Vec::new());
+        let row = OutboxRow { workspace: WorkspaceId(1), evidence, causes: Causes::LIVE };
         let mut batch = store.batch(GROUP);
-        for index in indexes {
-            let key = Key::Outbox { group: GROUP, index, seq: 0 };
-            batch.put(&key, &position(index));
-        }
+        let rows = indexes.map(|index| (position(index), row.clone()));
+        OutboxRecord::write_all(rows.collect(), &mut batch);
         batch.commit().unwrap();
     }
 

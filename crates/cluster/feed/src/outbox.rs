@@ -1,11 +1,13 @@
 //! The outbox of an anchors group: evidence to be delivered to the identity group.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use acquaint_storage::row::{FeedPosition, OutboxRow};
-use acquaint_storage::{Error, GroupId, Key, KeyRange, Order, Read, RowBytes, Store, codec};
+use acquaint_storage::row::{FeedPosition, OutboxRecord, OutboxRow};
+use acquaint_storage::{Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
 
 use crate::Recent;
+use crate::recent::row_bytes;
 
 /// The maximum size of a page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,18 +66,7 @@ impl Outbox {
         if let Some(page) = self.recent.page(after, limits) {
             return Ok(page);
         }
-        let mut page = OutboxPage::default();
-        let mut bytes = 0_usize;
-        for (key, value) in self.bytes_after(after, limits.rows_max)? {
-            bytes = bytes.saturating_add(value.len());
-            if bytes > limits.bytes_max && !page.rows.is_empty() {
-                break;
-            }
-            if let Some(position) = position_of(&key)? {
-                page.rows.push((position, codec::decode(&value)?));
-            }
-        }
-        Ok(page)
+        self.stored_after(after, limits)
     }
 
     /// The positions of the next rows after `after`, if all of them are in memory.
@@ -96,16 +87,35 @@ impl Outbox {
         if let Some(positions) = self.recent.positions(after, rows_max) {
             return Ok(positions);
         }
-        let rows = self.bytes_after(after, rows_max)?;
-        let positions = rows.iter().map(|(key, _)| position_of(key));
-        positions.filter_map(Result::transpose).collect()
+        let page = self.stored_after(after, PageLimits { rows_max, bytes_max: usize::MAX })?;
+        Ok(page.rows.into_iter().map(|(position, _)| position).collect())
     }
 
-    fn bytes_after(&self, after: FeedPosition, rows_max: usize) -> Result<Vec<RowBytes>, Error> {
+    fn stored_after(&self, after: FeedPosition, limits: PageLimits) -> Result<OutboxPage, Error> {
         let first = Key::Outbox { group: self.group, index: after.index, seq: after.seq };
         let range = KeyRange::outbox(self.group).after(&first);
-        let view = self.store.own_view();
-        view.scan_bytes(&range, Order::Ascending, rows_max)
+        let mut page = OutboxPage::default();
+        let mut bytes = 0_usize;
+        let mut decoded = Ok(());
+        self.store.own_view().for_each(&range, Order::Ascending, |_, record| {
+            let rows = match codec::decode(record) {
+                Ok(OutboxRecord(rows)) => rows,
+                Err(error) => {
+                    decoded = Err(error);
+                    return ControlFlow::Break(());
+                }
+            };
+            for row in rows.into_iter().filter(|(position, _)| *position > after) {
+                bytes = bytes.saturating_add(row_bytes(&row.1));
+                let is_too_large = bytes > limits.bytes_max && !page.rows.is_empty();
+                if is_too_large || page.rows.len() == limits.rows_max {
+                    return ControlFlow::Break(());
+                }
+                page.rows.push(row);
+            }
+            ControlFlow::Continue(())
+        })?;
+        decoded.map(|()| page)
     }
 
     /// The position of the last row. `None` if there has never been a row: a trim keeps the last.

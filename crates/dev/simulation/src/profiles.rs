@@ -19,11 +19,11 @@ use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IngestBatch, IngestMessage, RegistryCommand,
 };
 use acquaint_storage::row::{
-    Causes, FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow,
-    WorkspaceRow,
+    Causes, FeedChange, FeedChangeRow, InteractionRow, OrderSources, WatermarkRow, WorkspaceRow,
 };
 use acquaint_storage::{
-    Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, Slot, SlotMap, Store, codec,
+    Anchor, Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, Slot, SlotMap, Store,
+    codec,
 };
 
 use crate::clients::BoardKey;
@@ -248,10 +248,10 @@ pub(crate) fn known_to_identity(
     board_key: BoardKey,
 ) -> Result<Vec<Collected>, Error> {
     let view = store.view();
-    let range = KeyRange::strands(WORKSPACE, &anchor(map, board_key));
+    let anchor = Anchor::new(WORKSPACE, anchor(map, board_key));
     let partition = PartitionId { group: COLLECTOR, workspace: WORKSPACE, epoch: 1 };
     let graph = Graph::new(&view, partition);
-    for (_, strand) in view.scan::<StrandRow>(&range, Order::Ascending, ROWS_MAX)? {
+    for (_, strand) in anchor.strands(None, ROWS_MAX, &view)? {
         for (source, evidence) in strand.sources {
             let known = graph
                 .get(&RowKey::Evidence { strand: evidence.strand, source: Source(source).id() })?;

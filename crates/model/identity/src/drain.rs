@@ -40,17 +40,17 @@ pub(crate) fn drain<E>(graph: &mut Graph<'_, E>, work: &mut Worklist) -> Result<
         let rest = run(graph, task, row, work)?;
         // Otherwise each vertex of a repaired region would have the region repaired again.
         for task in work.take_obsolete() {
-            graph.delete(pending_key(task));
+            graph.delete(pending_key(task))?;
         }
         match rest {
-            None if was_pending => graph.delete(pending_key(task)),
+            None if was_pending => graph.delete(pending_key(task))?,
             None => {}
-            Some(rest) if rest.attempts > row.attempts => graph.put(pending_key(task), rest),
+            Some(rest) if rest.attempts > row.attempts => graph.put(pending_key(task), rest)?,
             Some(rest) => work.resume(task, rest),
         }
     }
     while let Some((task, row)) = work.next() {
-        graph.put(pending_key(task), row);
+        graph.put(pending_key(task), row)?;
     }
     Ok(())
 }
@@ -119,5 +119,5 @@ pub(crate) fn finish<E>(mut graph: Graph<'_, E>, mut work: Worklist) -> Result<E
     members.sort_unstable();
     members.dedup();
     let pending = worklist::count_pending(&mut graph)? > 0;
-    Ok(Effects { changes, members, pending, ..graph.finish() })
+    Ok(Effects { changes, members, pending, ..graph.finish()? })
 }

@@ -14,11 +14,13 @@
 //! - A step reads a bounded number of inputs. It first runs the tasks that an earlier step left
 //!   pending.
 
+use std::sync::Arc;
+
 use crate::drain::{self, finish};
 use crate::intake::{facts, sources};
 use crate::model::{
     BuildCursor, Cause, Effects, FactId, FactRow, KeyId, Reader, RowKey, RowPrefix, RowValue,
-    Rules, SourceId, Stage, Statement, StrandId,
+    Rules, SourceId, Stage, Statement, StrandId, Vertex,
 };
 use crate::store::decoded::Decoded;
 use crate::store::graph::Graph;
@@ -36,17 +38,33 @@ struct VisibleInputs<'a, R> {
 impl<R: Reader> Reader for VisibleInputs<'_, R> {
     type Error = R::Error;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
-        if self.cursor.has_passed(key) { self.rows.get(key) } else { Ok(None) }
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, R::Error> {
+        self.rows.vertex(vertex)
     }
 
-    fn scan(
+    fn vertices(&self, vertices: &[KeyId]) -> Result<Vec<Option<Arc<Vertex>>>, R::Error> {
+        self.rows.vertices(vertices)
+    }
+
+    fn vertices_from(
+        &self,
+        first: KeyId,
+        limit: usize,
+    ) -> Result<Vec<(KeyId, Arc<Vertex>)>, R::Error> {
+        self.rows.vertices_from(first, limit)
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
+        if self.cursor.has_passed(key) { self.rows.loose_row(key) } else { Ok(None) }
+    }
+
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, R::Error> {
-        let mut rows = self.rows.scan(prefix, after, limit)?;
+        let mut rows = self.rows.loose_range(prefix, after, limit)?;
         // The visible inputs come first, in order of key.
         if let Some(end) = rows.iter().position(|(key, _)| !self.cursor.has_passed(key)) {
             rows.truncate(end);
@@ -102,8 +120,8 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
                 }
                 (RowKey::Revoked { source }, value) => {
                     match value {
-                        Some(value) => graph.put(*key, value.clone()),
-                        None => graph.delete(*key),
+                        Some(value) => graph.put(*key, value.clone())?,
+                        None => graph.delete(*key)?,
                     }
                     work.add(Stage::SOURCE, KeyId(source.0));
                 }
@@ -176,7 +194,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
                 return Ok(BuildCursor::Evidence(last));
             }
             // The cursor hides it until the end of this step.
-            graph.put(RowKey::Evidence { strand, source }, evidence.clone());
+            graph.put(RowKey::Evidence { strand, source }, evidence.clone())?;
             sources::count(graph, None, Some(&evidence), work)?;
             last = Some((strand, source));
         }

@@ -35,7 +35,7 @@
 //! |---|---|
 //! | `names` | names of people as they are written; it imports from no other room |
 //! | `model` | inputs, rows, decisions and answers; it only imports from `names` |
-//! | `store` | rows in memory, and the overlay with the writes of one command |
+//! | `store` | graphs in memory, and the records that one command reads and changes |
 //! | `worklist` | the tasks of a command, and the changes that cause them |
 //! | `intake` | evidence, operator facts and revoked sources, as counts on rows |
 //! | `people` | the partition of people: regions, constraints, staff and shared mailboxes |
@@ -74,7 +74,7 @@ pub use model::{
     SUBGRAPH_VERTICES_MAX, SUBGRAPH_VERTICES_PER_RANK_MAX, Safeguard, SafeguardsRow, Scope,
     Sharing, Sighting, SortedMap, Source, SourceId, Stage, Statement, Step, Stopped, StrandId,
     StrandPart, Subgraph, SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow, Trust, Undo,
-    ValueId, VertexRow,
+    ValueId, Vertex, VertexRow,
 };
 pub use names::{Agreement, MailboxName, NameFields, NameRules, PersonName};
 pub use ownership::periods::PERIODS_MAX;

@@ -49,22 +49,23 @@ impl Preview {
         let mut steps_left = if is_idle { STEPS_MAX } else { 0 };
         let mut draft = Draft::over(stored);
         let mut ids = BTreeSet::new();
-        loop {
+        let is_pending = loop {
             ids.extend(effects.changes.iter().flat_map(|change| change.old.union(&change.new)));
-            ids.extend(effects.members);
-            draft.apply(effects.writes);
-            if !effects.pending || steps_left == 0 {
-                break;
+            ids.extend(&effects.members);
+            let is_pending = effects.pending;
+            draft.apply(effects);
+            if !is_pending || steps_left == 0 {
+                break is_pending;
             }
             steps_left -= 1;
             effects = Resolver::new(&draft, rules).step()?;
-        }
+        };
         let before = profiles(&present, &ids)?;
         let after = profiles(&Resolver::new(&draft, rules), &ids)?;
         Ok(Ok(Self {
             before: difference(&before, &after),
             after: difference(&after, &before),
-            is_complete: is_idle && !effects.pending && ids.len() <= PROFILES_MAX,
+            is_complete: is_idle && !is_pending && ids.len() <= PROFILES_MAX,
         }))
     }
 }

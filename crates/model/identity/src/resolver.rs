@@ -82,11 +82,9 @@ impl<'a, R: Reader> Resolver<'a, R> {
     pub fn observe(&self, evidence: &[Evidence]) -> Result<Effects, R::Error> {
         let rows = Decoded::of(self.reader);
         let mut graph = Graph::new(&rows, self.rules);
-        // Without pending tasks, fewer rows can exist below new vertices.
-        graph.pending_before()?;
         let mut work = Worklist::new(Cause::Step);
         let keys: Vec<RowKey> = evidence.iter().map(Evidence::key).collect();
-        let stored = rows.multi_get(&keys)?;
+        let stored = rows.loose_rows(&keys)?;
         // The first evidence of a strand changes all of its vertices.
         let first = evidence.iter().zip(&stored).filter(|(_, stored)| stored.is_none());
         graph.fetch_vertices(first.flat_map(|(new, _)| &new.identifiers))?;

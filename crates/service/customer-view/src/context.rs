@@ -12,7 +12,7 @@
 //!   of the rows that it can read.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank,
 use acquaint_profile::rollup::{Consents, PartReader, Parts};
 use acquaint_profile::{Identifier, ProfileId};
 use acquaint_replica::{DerivedRows, LocalReplica, Replica, ServingRules, ServingState};
-use acquaint_storage::{Error as StorageError, Graph, Key, ReadBudget, View};
+use acquaint_storage::{Anchor, Error as StorageError, Graph, ReadBudget, View};
 use acquaint_telemetry::Trace;
 use serde::Serialize;
 
@@ -120,15 +120,11 @@ impl<'a> ReadContext<'a> {
     }
 
     /// A context for the derived data of many profiles: it shows everything, and has no budget.
-    ///
-    /// It keeps the last identity rows, because the way from an interaction to its profile and the
-    /// lookup of this profile read the same ones.
     pub fn for_derived_data(
         local: &'a LocalReplica,
         workspace: &'a Workspace,
     ) -> Result<Self, Error> {
-        let context = Self::new(local, workspace, Disclosure::everything(), None)?;
-        Ok(Self { recent: RecentRows::of_all_kinds(), ..context })
+        Self::new(local, workspace, Disclosure::everything(), None)
     }
 
     /// A view of the workspace on a replica.
@@ -228,6 +224,11 @@ impl<'a> ReadContext<'a> {
         question: impl FnOnce(&Resolver<'_, IdentityRows<'_, 'a>>) -> Result<T, StorageError>,
     ) -> Result<T, Error> {
         Ok(question(&Resolver::new(&self.rows(), &self.serving_rules().rules))?)
+    }
+
+    /// An anchor of the workspace.
+    pub fn anchor(&self, id: acquaint_profile::IdentifierId) -> Anchor {
+        Anchor::new(self.workspace.id, id)
     }
 
     /// The vertex of a key. It need not exist.
@@ -463,17 +464,24 @@ impl<'a> ReadContext<'a> {
     /// lags behind the identity group on this node, and the customer must not appear to be empty.
     /// Of a very large profile, only as many parts are examined as the budget of a fold allows.
     fn check_presence<'p>(&self, parts: impl IntoIterator<Item = &'p Part>) -> Result<(), Error> {
-        let workspace = self.workspace.id;
-        let keys: BTreeSet<Key> =
-            (parts.into_iter()).map(|part| part.first_row(workspace)).collect();
-        let keys: Vec<Key> = keys.into_iter().collect();
+        let (mut anchors, mut strands) = (Vec::new(), Vec::new());
+        for part in parts {
+            match part.strand {
+                Some(strand) => strands.push((self.anchor(part.anchor), strand)),
+                None => anchors.push(self.anchor(part.anchor)),
+            }
+        }
+        let at_once = rollups_at_once(self.part_bytes_max);
         let spent_max = self.view.spent().saturating_add(self.part_bytes_max as u64);
-        for keys in keys.chunks(rollups_at_once(self.part_bytes_max)) {
-            if self.view.multi_contains(keys)?.contains(&false) {
+        let has_budget = || self.view.spent() < spent_max;
+        for anchors in anchors.chunks(at_once).take_while(|_| has_budget()) {
+            if Anchor::have_totals(anchors, &self.view)?.contains(&false) {
                 return Err(lags());
             }
-            if self.view.spent() >= spent_max {
-                break;
+        }
+        for strands in strands.chunks(at_once).take_while(|_| has_budget()) {
+            if Anchor::read_strands(strands, &self.view, |_| ())?.contains(&None) {
+                return Err(lags());
             }
         }
         Ok(())

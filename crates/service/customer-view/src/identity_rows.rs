@@ -2,29 +2,55 @@
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::sync::Arc;
 
-use acquaint_identity::{Reader, RowKey, RowPrefix, RowValue};
+use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, Vertex};
 use acquaint_storage::{Error, Graph, View};
 
-/// The number of kept rows, sufficient for the way from an asset to the profile of its owner.
+/// The number of kept records of each kind, sufficient for the way from an asset to the profile of
+/// its owner, and for the people in that.
 const RECENT_MAX: usize = 8;
 
-/// The last rows that were read from one view, newest first.
+/// The last records that were read from one view.
 #[derive(Default)]
 pub(crate) struct RecentRows {
-    rows: RefCell<VecDeque<(RowKey, Option<RowValue>)>>,
-    /// Whether it keeps rows of all kinds. Otherwise it keeps only vertices: a lookup needs that of
-    /// its key to resolve it, for its link, for its reach and for its claimants.
-    keeps_all: bool,
+    /// A lookup needs the vertex of its key to resolve it, for its link, for its reach and for its
+    /// claimants.
+    vertices: Recent<KeyId, Arc<Vertex>>,
+    loose: Recent<RowKey, RowValue>,
 }
 
-impl RecentRows {
-    pub(crate) fn of_all_kinds() -> Self {
-        Self { keeps_all: true, ..Self::default() }
-    }
+/// The last records of one kind, or their absence, the one used last first.
+struct Recent<K, V>(RefCell<VecDeque<(K, Option<V>)>>);
 
+impl RecentRows {
     pub(crate) fn clear(&self) {
-        self.rows.borrow_mut().clear();
+        self.vertices.0.borrow_mut().clear();
+        self.loose.0.borrow_mut().clear();
+    }
+}
+
+impl<K, V> Default for Recent<K, V> {
+    fn default() -> Self {
+        Self(RefCell::default())
+    }
+}
+
+impl<K: PartialEq, V: Clone> Recent<K, V> {
+    fn get_or_read(
+        &self,
+        key: K,
+        read: impl FnOnce() -> Result<Option<V>, Error>,
+    ) -> Result<Option<V>, Error> {
+        let mut recent = self.0.borrow_mut();
+        let kept = recent.iter().position(|(known, _)| *known == key);
+        let record = match kept.and_then(|at| recent.remove(at)) {
+            Some((_, record)) => record,
+            None => read()?,
+        };
+        recent.truncate(RECENT_MAX - 1);
+        recent.push_front((key, record.clone()));
+        Ok(record)
     }
 }
 
@@ -39,30 +65,32 @@ pub struct IdentityRows<'r, 'a> {
 impl Reader for IdentityRows<'_, '_> {
     type Error = Error;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Error> {
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.recent.vertices.get_or_read(vertex, || self.graph.vertex(vertex))
+    }
+
+    fn vertices_from(
+        &self,
+        first: KeyId,
+        limit: usize,
+    ) -> Result<Vec<(KeyId, Arc<Vertex>)>, Error> {
+        self.graph.vertices_from(first, limit)
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, Error> {
         if *key == RowKey::PendingCount {
             let rows = self.pending_rows;
             return Ok((rows > 0).then_some(RowValue::PendingCount(rows)));
         }
-        if !self.recent.keeps_all && !matches!(key, RowKey::Vertex { .. }) {
-            return self.graph.get(key);
-        }
-        let mut recent = self.recent.rows.borrow_mut();
-        if let Some((_, row)) = recent.iter().find(|(known, _)| known == key) {
-            return Ok(row.clone());
-        }
-        let row = self.graph.get(key)?;
-        recent.truncate(RECENT_MAX - 1);
-        recent.push_front((*key, row.clone()));
-        Ok(row)
+        self.recent.loose.get_or_read(*key, || self.graph.loose_row(key))
     }
 
-    fn scan(
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, Error> {
-        self.graph.scan(prefix, after, limit)
+        self.graph.loose_range(prefix, after, limit)
     }
 }

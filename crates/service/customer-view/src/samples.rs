@@ -13,10 +13,10 @@ use acquaint_error::Error;
 use acquaint_identity as identity;
 use acquaint_profile::{Day, IdentifierId, Interaction, StrandId};
 use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{KeyRange, Order, Read};
+use acquaint_storage::{Order, Read, Span};
 
 use crate::context::ReadContext;
-use crate::fold::{interaction, lags};
+use crate::fold::lags;
 
 /// Interactions of one strand that are read.
 const ROWS_MAX: usize = 16;
@@ -37,20 +37,13 @@ pub fn sample_message_ids(
         if context.is_half_spent() {
             break;
         }
-        let (anchor, strand) = (IdentifierId(anchor.0), StrandId(strand.0));
-        let range = KeyRange::strand_interactions_between(
-            context.workspace.id,
-            &anchor,
-            &strand,
-            None,
-            None,
-        );
-        let places = context.view.scan_keys(&range, Order::Ascending, ROWS_MAX)?;
+        let (anchor, strand) = (context.anchor(IdentifierId(anchor.0)), Some(StrandId(strand.0)));
+        let places =
+            anchor.positions(strand, Span::ALL, Order::Ascending, ROWS_MAX, &context.view)?;
         if places.is_empty() {
             return Err(lags());
         }
-        let keys = places.iter().map(|place| interaction(place));
-        let keys = keys.collect::<Result<Vec<_>, _>>()?;
+        let keys = Vec::from_iter(places.into_iter().map(|place| anchor.interaction_key(place)));
         let rows = context.view.multi_get::<InteractionRow>(&keys)?;
         let matching = rows.into_iter().flatten().filter(|row| {
             let is_of = |source: &identity::Source| source.0 == row.interaction.source;
@@ -69,21 +62,20 @@ pub fn first_message(
     evidence: &identity::Evidence,
     day: identity::Day,
 ) -> Result<Option<Interaction>, Error> {
-    let (anchor, strand) = (IdentifierId(evidence.anchor.0), StrandId(evidence.strand.0));
+    let anchor = context.anchor(IdentifierId(evidence.anchor.0));
+    let strand = Some(StrandId(evidence.strand.0));
     // The day of a public key's message is that of its receipt, whatever time it states.
     let from = (evidence.trust == identity::Trust::Server).then(|| Day(day.0).start());
-    let workspace = context.workspace.id;
-    let range = KeyRange::strand_interactions_between(workspace, &anchor, &strand, from, None);
+    let span = Span::between(from, None);
     // The first row is nearly always the one, so the longer scan is rare.
     for (skipped, rows_max) in [(0, 1), (1, SEARCHED_MAX)] {
-        for place in
-            context.view.scan_keys(&range, Order::Ascending, rows_max)?.iter().skip(skipped)
-        {
+        let places = anchor.positions(strand, span, Order::Ascending, rows_max, &context.view)?;
+        for place in places.into_iter().skip(skipped) {
             if context.is_half_spent() {
                 return Ok(None);
             }
-            let rows = context.view.multi_get::<InteractionRow>(&[interaction(place)?])?;
-            let first = rows.into_iter().flatten().find(|row| {
+            let row = context.view.get::<InteractionRow>(&anchor.interaction_key(place))?;
+            let first = row.filter(|row| {
                 row.revoked_by.is_empty()
                     && row.contribution.day == day
                     && row.interaction.source == evidence.source.0

@@ -12,8 +12,7 @@ use acquaint_profile::{
     Identifier, Identifiers, Interaction, MessageId, StrandId, Trust, strand_id,
 };
 use acquaint_storage::command::IngestMessage;
-use acquaint_storage::row::SeenRow;
-use acquaint_storage::{Key, MessageHash, Read, Slot};
+use acquaint_storage::{Anchor, MessageHash};
 
 use crate::ingest::NormalizedRequest;
 use crate::normalize::Origin;
@@ -45,14 +44,7 @@ impl Ingest {
             let mut wanted = Vec::new();
             for (position, message) in entry.batch.messages.messages.iter().enumerate() {
                 for twin in twins(origin, workspace, &connectors, &message.interaction) {
-                    let keys = [None, twin.strand].map(|strand| Key::Seen {
-                        slot: Slot::of(&message.anchor),
-                        workspace: workspace.id,
-                        anchor: message.anchor,
-                        message: twin.message,
-                        strand,
-                    });
-                    wanted.push((position, twin.strand, keys));
+                    wanted.push((position, Anchor::new(workspace.id, message.anchor), twin));
                 }
             }
             if wanted.is_empty() {
@@ -61,14 +53,12 @@ impl Ingest {
             let store = self.local.store().clone();
             let stored = self.local.read_disk(move || {
                 let (view, mut stored) = (store.view(), Vec::new());
-                for (position, strand, keys) in wanted {
-                    let is_twin = |row: SeenRow| strand.is_none_or(|one| one == row.strand);
-                    for key in keys {
-                        if view.get::<SeenRow>(&key)?.is_some_and(is_twin) {
-                            stored.push((position, strand));
-                            break;
-                        }
-                    }
+                for (position, anchor, Twin { message, strand }) in wanted {
+                    let mark = match strand {
+                        Some(strand) => anchor.mark_in(message, strand, &view)?,
+                        None => anchor.mark((message, None), &view)?,
+                    };
+                    stored.extend(mark.map(|_| (position, strand)));
                 }
                 stored.dedup_by_key(|(position, _)| *position);
                 Ok(stored)

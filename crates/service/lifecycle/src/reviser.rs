@@ -13,7 +13,7 @@ use acquaint_storage::command::{
     AnchorsCommand, ChangeHold, Edit, HoldChange, Revise, Revision, StrandPlace,
 };
 use acquaint_storage::row::{Hold, RefoldsRow, StrandRow, Sweep};
-use acquaint_storage::{GroupId, Key, Read, Slot, codec};
+use acquaint_storage::{Anchor, GroupId, Key, Read, Slot, codec};
 use futures::future::try_join_all;
 
 use crate::Lifecycle;
@@ -142,8 +142,8 @@ impl Lifecycle {
         self.local.propose(group, &command).await.map(drop)
     }
 
-    /// Releases the anchors of a workspace that are not vacated, and waits until the graph has their
-    /// changes.
+    /// Releases the anchors of a workspace that are not vacated, and waits until the graph has
+    /// their changes.
     pub(crate) async fn release_holds(&self, workspace: WorkspaceId) -> Result<(), Error> {
         let mut revisions = Revisions::default();
         for anchor in self.held(workspace, |hold| !hold.is_vacated()).await? {
@@ -183,16 +183,13 @@ impl Lifecycle {
         // They are read first, so that the wait includes their retractions.
         let empty = self.read(workspace, move |context| {
             let mut empty = Vec::new();
-            let key = |&StrandPlace { anchor, strand }: &StrandPlace| Key::Strand {
-                slot: Slot::of(&anchor),
-                workspace,
-                anchor,
-                strand,
-            };
             for places in Vec::from_iter(strands).chunks(COMMAND_ROWS) {
-                let keys = Vec::from_iter(places.iter().map(key));
-                for (place, row) in places.iter().zip(context.view.multi_get::<StrandRow>(&keys)?) {
-                    empty.extend(row.is_some_and(|row| row.sources.is_empty()).then_some(*place));
+                let stored =
+                    places.iter().map(|place| (context.anchor(place.anchor), place.strand));
+                let is_empty = |row: &StrandRow| row.sources.is_empty();
+                let found = Anchor::read_strands(&Vec::from_iter(stored), &context.view, is_empty)?;
+                for (place, is_empty) in places.iter().zip(found) {
+                    empty.extend((is_empty == Some(true)).then_some(*place));
                 }
             }
             Ok(empty)

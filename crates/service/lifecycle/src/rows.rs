@@ -6,49 +6,65 @@ use std::sync::Arc;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{Evidence, KeyId, Reader, RowKey, RowPrefix, RowValue, VertexRow};
-use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
+use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::codec::Stored;
 use acquaint_storage::command::StrandPlace;
-use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{Key, KeyRange, Order, Read, View};
+use acquaint_storage::row::{InteractionRow, StrandRow};
+use acquaint_storage::{Anchor, Key, KeyRange, Order, Position, Read, Span, View};
 
 /// The rows of one read.
 pub(crate) const PAGE_ROWS: usize = 64;
-
-/// The keys of the interactions of an anchor, or the index of one of its strands.
-pub(crate) fn range(
-    workspace: WorkspaceId,
-    anchor: IdentifierId,
-    strand: Option<StrandId>,
-) -> KeyRange {
-    match strand {
-        Some(strand) => {
-            KeyRange::strand_interactions_between(workspace, &anchor, &strand, None, None)
-        }
-        None => KeyRange::interactions(workspace, &anchor),
-    }
-}
+/// The positions of one read, at most.
+const PAGE_POSITIONS_MAX: usize = 4_096;
 
 /// The next interactions of an anchor or of one of its strands, oldest first. Empty at the end.
 pub(crate) fn interactions(
     view: &View<'_>,
-    workspace: WorkspaceId,
-    anchor: IdentifierId,
+    anchor: Anchor,
     strand: Option<StrandId>,
-    after: &mut Option<Key>,
+    after: &mut Option<Position>,
 ) -> Result<Vec<(Key, InteractionRow)>, Error> {
-    let range = after.iter().fold(range(workspace, anchor, strand), KeyRange::after);
-    let mut keys = Vec::new();
-    for key in view.scan_keys(&range, Order::Ascending, PAGE_ROWS)? {
-        keys.push(match after.insert(Key::decode(&key)?).clone() {
-            Key::StrandInteraction { slot, time, row, .. } => {
-                Key::Interaction { slot, workspace, anchor, time, row }
-            }
-            key => key,
-        });
-    }
+    let rest = after.iter().copied().fold(Span::ALL, Span::after);
+    let positions = anchor.positions(strand, rest, Order::Ascending, PAGE_ROWS, view)?;
+    *after = positions.last().copied().or(*after);
+    let keys = Vec::from_iter(positions.into_iter().map(|place| anchor.interaction_key(place)));
     let rows = view.multi_get::<InteractionRow>(&keys)?;
     Ok(keys.into_iter().zip(rows).filter_map(|(key, row)| Some((key, row?))).collect())
+}
+
+/// Calls `visit` with the positions of the same interactions in an order, until it breaks.
+pub(crate) fn until_position(
+    view: &View<'_>,
+    (anchor, strand): (Anchor, Option<StrandId>),
+    order: Order,
+    mut visit: impl FnMut(Position) -> ControlFlow<()>,
+) -> Result<(), Error> {
+    let behind = if order == Order::Ascending { Span::after } else { Span::before };
+    // Most callers need a few positions or all of them, so the pages grow.
+    let (mut span, mut limit) = (Span::ALL, PAGE_ROWS);
+    loop {
+        let page = anchor.positions(strand, span, order, limit, view)?;
+        let has_ended = page.iter().copied().try_for_each(&mut visit).is_break();
+        let Some(last) = page.get(limit - 1).filter(|_| !has_ended) else { return Ok(()) };
+        (span, limit) = (behind(span, *last), PAGE_POSITIONS_MAX.min(2 * limit));
+    }
+}
+
+/// Calls `visit` with each strand of an anchor.
+pub(crate) fn each_strand(
+    view: &View<'_>,
+    anchor: Anchor,
+    mut visit: impl FnMut(StrandId, StrandRow),
+) -> Result<(), Error> {
+    let mut after = None;
+    loop {
+        let page = anchor.strands(after, PAGE_ROWS, view)?;
+        after = page.get(PAGE_ROWS - 1).map(|(last, _)| *last);
+        page.into_iter().for_each(|(strand, row)| visit(strand, row));
+        if after.is_none() {
+            return Ok(());
+        }
+    }
 }
 
 /// Calls `visit` with each row of a range.

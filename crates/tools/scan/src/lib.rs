@@ -9,7 +9,7 @@
 //! | `NUMBER.log`, `MANIFEST-*` | the records of a RocksDB log |
 //! | `*.store`, `*.term` | all documents and terms of a search segment, also deleted ones |
 //!
-//! A value in a table or a write-ahead log can have the compact form of the store, and is expanded.
+//! A value in a table or a write-ahead log can be compressed by the store, and is expanded.
 
 mod batch;
 #[cfg(test)]

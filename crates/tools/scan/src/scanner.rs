@@ -146,6 +146,6 @@ fn of_records(visit: &mut dyn FnMut(&[u8])) -> impl FnMut(&[u8], &[u8]) {
     |key, value| {
         visit(key);
         visit(value);
-        visit(&expanded_record(key, value));
+        visit(&expanded_record(value));
     }
 }

@@ -58,14 +58,17 @@ fn compressed_values_and_shortened_keys_are_found() {
 }
 
 #[test]
-fn a_text_in_the_compact_form_is_found_in_packs_rows_and_logs() {
+fn a_text_in_a_compressed_record_is_found_in_rows_and_logs() {
     let (directory, group) = (tempfile::tempdir().unwrap(), GroupId::Anchors(0));
     let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
-    let texts = ["pack", "row", "log"].map(|place| format!("{place}-{SECRET}"));
+    let texts = ["outbox", "row", "log"].map(|place| format!("{place}-{SECRET}"));
+    // A short value would stay as it is.
+    let long = |text: &str| format!("{}{text} and the end", " ".repeat(300));
     let (mut rows, mut log) = (store.batch(group), LogBatch::new());
-    rows.put(&Key::Outbox { group, index: 1, seq: 0 }, &SubscriptionRow([texts[0].clone()].into()));
-    rows.put(&Key::Fence { group }, &SubscriptionRow([texts[1].clone()].into()));
-    log.append(group, 1, texts[2].as_str());
+    let key = Key::Outbox { group, index: 1, seq: 0 };
+    rows.put(&key, &SubscriptionRow([long(&texts[0])].into()));
+    rows.put(&Key::Fence { group }, &SubscriptionRow([long(&texts[1])].into()));
+    log.append(group, 1, long(&texts[2]));
     store.write_log(log).and_then(|()| rows.commit()).unwrap();
     let found_in = |ending: &str| {
         let findings = scan(directory.path(), &texts).unwrap();

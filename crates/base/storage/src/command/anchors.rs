@@ -16,8 +16,8 @@ use crate::{
 pub enum AnchorsCommand {
     /// Adds the interactions of one workspace or of several. The outcomes have the same order.
     Ingest(Vec<IngestBatch>),
-    /// Deletes outbox rows that the identity group has applied, except the last of them: it says
-    /// how far the group has to be.
+    /// Deletes outbox rows that the identity group has applied, except the record with the last of
+    /// them: it says how far the group has to be.
     TrimOutbox {
         /// The last row that the group has applied.
         applied: FeedPosition,

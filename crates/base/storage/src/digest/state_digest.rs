@@ -79,7 +79,7 @@ mod tests {
         }
         batch.commit().unwrap();
         store.flush().unwrap();
-        let cached = || store.property("packs", "rocksdb.block-cache-usage").unwrap().unwrap();
+        let cached = || store.property("history", "rocksdb.block-cache-usage").unwrap().unwrap();
         let before = cached();
         assert_eq!(store.view().digest(group, &map).unwrap().rows, 100_000);
         assert!(cached() < before + (64 << 10), "{before} bytes became {}", cached());

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The audit records of a workspace that share a limit of their size. A flood of one class therefore
-/// deletes no record of another.
+/// The audit records of a workspace that share a limit of their size. A flood of one class
+/// therefore deletes no record of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum AuditClass {
     /// Changes.

@@ -12,27 +12,29 @@ use super::key_bytes::{KeyReader, KeyWriter};
 
 const EVIDENCE: u8 = b'a';
 pub(crate) const SOURCE_STRAND: u8 = b'b';
-pub(crate) const VERTEX_EVIDENCE: u8 = b'c';
-pub(crate) const VERTEX: u8 = b'd';
-pub(crate) const LINK: u8 = b'e';
-pub(crate) const TRAIT: u8 = b'f';
+const VERTEX_EVIDENCE: u8 = b'c';
+const VERTEX: u8 = b'd';
+const LINK: u8 = b'e';
+const TRAIT: u8 = b'f';
 const IDENTIFIER: u8 = b'g';
-pub(crate) const PROFILE: u8 = b'h';
-pub(crate) const MEMBER: u8 = b'i';
-pub(crate) const CANDIDATE: u8 = b'j';
+const PROFILE: u8 = b'h';
+const MEMBER: u8 = b'i';
+const CANDIDATE: u8 = b'j';
 const FACT: u8 = b'k';
 const PENDING: u8 = b'l';
 const RULES: u8 = b'm';
-pub(crate) const VIA: u8 = b'n';
+const VIA: u8 = b'n';
 const ATTRIBUTION: u8 = b'o';
 const REVOKED: u8 = b'p';
 const EPOCHS: u8 = b'r';
-pub(crate) const EXTENT: u8 = b's';
+const EXTENT: u8 = b's';
 const PENDING_COUNT: u8 = b't';
-pub(crate) const CLAIM: u8 = b'u';
-pub(crate) const MAIL: u8 = b'v';
+const CLAIM: u8 = b'u';
+const MAIL: u8 = b'v';
 const SAFEGUARD_COUNT: u8 = b'w';
 const SAFEGUARDS: u8 = b'x';
+/// The records of vertices.
+pub(crate) const RECORD: u8 = b'y';
 
 const FIRST_NAME: u8 = b'f';
 const BIRTH_DATE: u8 = b'g';
@@ -42,9 +44,21 @@ const PUBLIC: u8 = b'p';
 const VERIFIED: u8 = b'q';
 const SERVER: u8 = b's';
 
-/// The tables whose keys begin with a vertex, in the order of their removal from an old epoch.
-pub(super) const OF_VERTEX: [u8; 11] =
-    [VERTEX_EVIDENCE, LINK, TRAIT, PROFILE, MEMBER, CANDIDATE, VIA, EXTENT, CLAIM, MAIL, VERTEX];
+/// The tables whose keys begin with a vertex.
+pub(crate) const OF_VERTEX: [u8; 12] = [
+    RECORD,
+    VERTEX_EVIDENCE,
+    LINK,
+    TRAIT,
+    PROFILE,
+    MEMBER,
+    CANDIDATE,
+    VIA,
+    EXTENT,
+    CLAIM,
+    MAIL,
+    VERTEX,
+];
 
 /// Whether every command with evidence reads the table with this letter.
 pub(crate) fn is_table_of_every_command(table: &u8) -> bool {
@@ -127,6 +141,7 @@ pub(crate) fn prefix(prefix: &RowPrefix) -> Vec<u8> {
         }
         RowPrefix::Claims(vertex) => join(CLAIM, &[&vertex.0]),
         RowPrefix::ClaimsTowards(vertex, rank) => join(CLAIM, &[&vertex.0, &[rank.0]]),
+        RowPrefix::Mails(vertex) => join(MAIL, &[&vertex.0]),
         RowPrefix::MailsTowards(vertex, rank) => join(MAIL, &[&vertex.0, &[rank.0]]),
     }
 }

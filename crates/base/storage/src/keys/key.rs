@@ -2,14 +2,15 @@
 //!
 //! ```text
 //! section (2)                         kind (1)            fields
-//! 0x0000..=0x0FFF  a slot             i interaction       workspace anchor time row
+//! 0x0000..=0x0FFF  a slot             h head              workspace anchor
+//!                                     i interaction       workspace anchor time row
 //!                                     m message seen      workspace anchor message strand
 //!                                     q notable           workspace anchor shelf time row
 //!                                     r rollup            workspace anchor day
 //!                                     s strand            workspace anchor strand
 //!                                     x of a strand       workspace anchor strand time row
 //!                                     z rollup overflow   workspace anchor day
-//! 0x1000 | k       identity-k         g identity graph    workspace epoch row
+//! 0x1000 | k       identity-k         g identity graph    workspace epoch row, or vertex
 //!                                     w watermark         group
 //! 0x2000 | k       anchors-k          b stored bytes      workspace
 //!                                     e fence
@@ -17,7 +18,7 @@
 //!                                     k of a thing        workspace thing tie anchor time row
 //!                                     l slots
 //!                                     n refold sums
-//!                                     o outbox            index seq
+//!                                     o outbox            index, seq of the last row
 //!                                     t aliases           workspace
 //! 0x3000           registry           a audit record      workspace class time id
 //!                                     d node              id
@@ -44,15 +45,17 @@
 //!
 //! - Numbers are big endian, so that keys sort by value. A time is an `i64` with its sign bit
 //!   flipped.
+//! - The kinds `m`, `q`, `r`, `s` and `x` of a slot are the rows that do not fit into their head.
 //! - Keys contain hashes, never a plain identifier, name or access key.
 //! - The rows of section 0x4000 belong to no group: snapshots, installs and digests leave them out.
 
-use acquaint_identity::{RowKey, SourceId};
-use acquaint_profile::reading::{Shelf, ThingEntry, Tie};
+use acquaint_identity::{KeyId, RowKey, SourceId};
+use acquaint_profile::reading::{Shelf, Tie};
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
 use super::{
-    AuditClass, InteractionId, KeyDigest, MessageHash, NameHash, identity_key, key_bytes::KeyWriter,
+    AuditClass, InteractionId, KeyDigest, MessageHash, NameHash, ShortKey, identity_key,
+    key_bytes::KeyWriter,
 };
 use crate::{GroupId, Slot};
 
@@ -60,6 +63,8 @@ use crate::{GroupId, Slot};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "the fields are what their types name")]
 pub enum Key {
+    /// The head of an anchor.
+    Head { slot: Slot, workspace: WorkspaceId, anchor: IdentifierId },
     /// An interaction, in the timeline of its anchor.
     Interaction {
         slot: Slot,
@@ -113,11 +118,13 @@ pub enum Key {
     },
     /// The second row of a large rollup.
     RollupOverflow { slot: Slot, workspace: WorkspaceId, anchor: IdentifierId, day: Option<Day> },
-    /// Evidence to be delivered to the identity group.
+    /// Evidence to be delivered to the identity group, by the position of its last row.
     Outbox { group: GroupId, index: u64, seq: u32 },
     /// The last outbox row of an anchors group that an identity group has applied.
     Watermark { identity: GroupId, from: GroupId },
-    /// A row of a workspace's identity graph. Inputs are the same under all rules and have epoch 0;
+    /// The record of a vertex in a workspace's identity graph.
+    Vertex { group: GroupId, workspace: WorkspaceId, epoch: u32, vertex: KeyId },
+    /// A loose row of this graph. Inputs are the same under all rules and have epoch 0;
     /// [`Key::identity`] chooses the epoch.
     Identity { group: GroupId, workspace: WorkspaceId, epoch: u32, row: RowKey },
     /// A workspace.
@@ -184,6 +191,7 @@ pub enum Key {
 
 /// The kind bytes.
 pub(crate) mod kind {
+    pub(crate) const HEAD: u8 = b'h';
     pub(crate) const INTERACTION: u8 = b'i';
     pub(crate) const SEEN: u8 = b'm';
     pub(crate) const NOTABLE: u8 = b'q';
@@ -239,16 +247,15 @@ impl Key {
         Self::Identity { group, workspace, epoch: if row.is_input() { INPUTS } else { epoch }, row }
     }
 
-    /// The key of an entry of the notable interaction with this key, in the index of a group.
-    pub fn of_thing(&self, group: GroupId, entry: &ThingEntry) -> Option<Self> {
-        let Self::Notable { workspace, anchor, time, row, .. } = *self else { return None };
-        let (thing, tie) = (entry.thing(), entry.tie);
-        Some(Self::OfThing { group, workspace, thing, tie, anchor, time, row })
-    }
-
     /// Encodes the key.
     pub fn encode(&self) -> Vec<u8> {
         let writer = match self {
+            Self::Head { slot, workspace, anchor } => {
+                return ShortKey::of_head(*slot, *workspace, anchor).to_vec();
+            }
+            Self::Vertex { group, workspace, epoch, vertex } => {
+                return ShortKey::of_vertex(*group, *workspace, *epoch, *vertex).to_vec();
+            }
             Self::Interaction { slot, workspace, anchor, time, row } => {
                 KeyWriter::anchor(*slot, kind::INTERACTION, *workspace, anchor)
                     .time(*time)

@@ -1,6 +1,6 @@
 //! Reads a key from its bytes.
 
-use acquaint_identity::SourceId;
+use acquaint_identity::{KeyId, SourceId};
 use acquaint_profile::reading::{Shelf, Tie};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 
@@ -35,6 +35,7 @@ impl Key {
         let workspace = WorkspaceId(reader.u32()?);
         let anchor = IdentifierId(reader.array()?);
         match kind {
+            kind::HEAD => Ok(Self::Head { slot, workspace, anchor }),
             kind::INTERACTION => {
                 let (time, row) = (reader.time()?, InteractionId(reader.array()?));
                 Ok(Self::Interaction { slot, workspace, anchor, time, row })
@@ -85,7 +86,12 @@ impl Key {
             }
             (GroupId::Identity(_), kind::IDENTITY) => {
                 let (workspace, epoch) = (WorkspaceId(reader.u32()?), reader.u32()?);
-                let row = identity_key::decode(reader.rest())?;
+                let rest = reader.rest();
+                if let [identity_key::RECORD, id @ ..] = rest {
+                    let vertex = KeyId(id.try_into().map_err(|_| "expected the id of a vertex")?);
+                    return Ok(Self::Vertex { group, workspace, epoch, vertex });
+                }
+                let row = identity_key::decode(rest)?;
                 if row.is_input() != (epoch == INPUTS) {
                     return Err("the epoch does not fit the table");
                 }

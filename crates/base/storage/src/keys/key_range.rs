@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use acquaint_identity::{KeyId, RowPrefix};
+use acquaint_identity::RowPrefix;
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
@@ -43,19 +43,19 @@ impl KeyRange {
         Self::between(of_anchor, from, to)
     }
 
-    /// The index of the notable interactions of an anchor.
-    pub fn notable(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+    /// The loose index of the notable interactions of an anchor.
+    pub(crate) fn notable(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
         Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor))
     }
 
     /// Its rows for the messages of servers.
-    pub fn notable_of_servers(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+    pub(crate) fn notable_of_servers(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
         let of_anchor = KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor);
         Self::prefix(of_anchor.bytes(&[0]))
     }
 
     /// One shelf of it, from one time (inclusive) to another (exclusive).
-    pub fn shelf_between(
+    pub(crate) fn shelf_between(
         workspace: WorkspaceId,
         anchor: &IdentifierId,
         (public, shelf): (bool, Shelf),
@@ -69,9 +69,14 @@ impl KeyRange {
         Self::between(of_shelf, from, to)
     }
 
-    /// The index of the notable interactions of a workspace in a slot.
-    pub fn workspace_notable(slot: Slot, workspace: WorkspaceId) -> Self {
-        Self::prefix(KeyWriter::section(slot.number(), kind::NOTABLE).u32(workspace.0))
+    /// The heads in a slot, of every workspace.
+    pub fn slot_heads(slot: Slot) -> Self {
+        Self::prefix(KeyWriter::section(slot.number(), kind::HEAD))
+    }
+
+    /// The heads of a workspace in a slot.
+    pub fn heads(slot: Slot, workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::section(slot.number(), kind::HEAD).u32(workspace.0))
     }
 
     /// The index of the things of a workspace in a group.
@@ -85,15 +90,24 @@ impl KeyRange {
         Self { from: of_thing().finish(), to: of_thing().bytes(&[u8::MAX]).finish() }
     }
 
-    /// The dedup marks of a message id in an anchor, one for each strand.
-    pub fn seen(workspace: WorkspaceId, anchor: &IdentifierId, message: MessageHash) -> Self {
+    /// The loose dedup marks of an anchor.
+    pub(crate) fn all_seen(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+        Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::SEEN, workspace, anchor))
+    }
+
+    /// Those of a message id, one for each strand.
+    pub(crate) fn seen(
+        workspace: WorkspaceId,
+        anchor: &IdentifierId,
+        message: MessageHash,
+    ) -> Self {
         Self::prefix(
             KeyWriter::anchor(Slot::of(anchor), kind::SEEN, workspace, anchor).bytes(&message.0),
         )
     }
 
-    /// The daily rollups of an anchor between two days (both inclusive), without the total.
-    pub fn rollups_of_days(
+    /// The loose rollups of an anchor between two days (both inclusive).
+    pub(crate) fn rollups_of_days(
         workspace: WorkspaceId,
         anchor: &IdentifierId,
         from: Day,
@@ -105,11 +119,6 @@ impl KeyRange {
                 .finish()
         };
         Self { from: of_day(from), to: successor(of_day(through)) }
-    }
-
-    /// The main rows of the rollups of a workspace in a slot.
-    pub fn workspace_rollups(slot: Slot, workspace: WorkspaceId) -> Self {
-        Self::prefix(KeyWriter::section(slot.number(), kind::ROLLUP).u32(workspace.0))
     }
 
     /// Whether all keys in the range share their first `bytes` bytes.
@@ -125,22 +134,12 @@ impl KeyRange {
         self.from.get(..bytes).is_some_and(|prefix| self.to.starts_with(prefix))
     }
 
-    /// The strands of an anchor.
-    pub fn strands(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+    /// The loose strands of an anchor.
+    pub(crate) fn strands(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
         Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::STRAND, workspace, anchor))
     }
 
-    /// The strands of a slot, of every workspace.
-    pub fn slot_strands(slot: Slot) -> Self {
-        Self::prefix(KeyWriter::section(slot.number(), kind::STRAND))
-    }
-
-    /// The strands of a workspace in a slot.
-    pub fn workspace_strands(slot: Slot, workspace: WorkspaceId) -> Self {
-        Self::prefix(KeyWriter::section(slot.number(), kind::STRAND).u32(workspace.0))
-    }
-
-    /// The interactions of a strand from one time (inclusive) to another (exclusive).
+    /// The loose index of a strand from one time (inclusive) to another (exclusive).
     pub fn strand_interactions_between(
         workspace: WorkspaceId,
         anchor: &IdentifierId,
@@ -165,7 +164,7 @@ impl KeyRange {
         Self::prefix(KeyWriter::group(identity, kind::WATERMARK))
     }
 
-    /// Rows of a workspace's identity graph in an epoch, or inputs, which all epochs share.
+    /// Loose rows of a workspace's identity graph in an epoch, or inputs, which all epochs share.
     pub fn identity(
         group: GroupId,
         workspace: WorkspaceId,
@@ -183,17 +182,10 @@ impl KeyRange {
         Self::prefix(writer.u32(workspace.0).u32(epoch))
     }
 
-    /// The rows of a vertex in each table of an epoch. Its own row is the last.
-    pub fn of_vertex(
-        group: GroupId,
-        workspace: WorkspaceId,
-        epoch: u32,
-        vertex: KeyId,
-    ) -> impl Iterator<Item = Self> {
-        identity_key::OF_VERTEX.into_iter().map(move |table| {
-            let writer = KeyWriter::group(group, kind::IDENTITY).u32(workspace.0).u32(epoch);
-            Self::prefix(writer.bytes(&[table]).bytes(&vertex.0))
-        })
+    /// The records of the vertices of an epoch.
+    pub(crate) fn vertices(group: GroupId, workspace: WorkspaceId, epoch: u32) -> Self {
+        let writer = KeyWriter::group(group, kind::IDENTITY).u32(workspace.0).u32(epoch);
+        Self::prefix(writer.bytes(&[identity_key::RECORD]))
     }
 
     /// All workspaces.
@@ -375,7 +367,7 @@ impl KeyRange {
 }
 
 /// The smallest byte string that is greater than every string with this prefix.
-pub(crate) fn successor(mut prefix: Vec<u8>) -> Vec<u8> {
+fn successor(mut prefix: Vec<u8>) -> Vec<u8> {
     while let Some(last) = prefix.pop() {
         if last < u8::MAX {
             prefix.push(last + 1);

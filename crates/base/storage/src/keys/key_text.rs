@@ -8,6 +8,12 @@ use super::Key;
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Head { slot, workspace, anchor } => {
+                write!(f, "{slot} head workspace={workspace} anchor={anchor}")
+            }
+            Self::Vertex { group, workspace, epoch, vertex } => {
+                write!(f, "{group} vertex workspace={workspace} epoch={epoch} {vertex}")
+            }
             Self::Interaction { slot, workspace, anchor, time, row } => write!(
                 f,
                 "{slot} interaction workspace={workspace} anchor={anchor} time={time} row={row}"

@@ -36,7 +36,9 @@ impl Key {
             | Self::StrandInteraction { .. }
             | Self::Outbox { .. }
             | Self::Standings { .. } => Treatment::Deleted,
-            Self::Rollup { .. }
+            Self::Head { .. }
+            | Self::Vertex { .. }
+            | Self::Rollup { .. }
             | Self::RollupOverflow { .. }
             | Self::Strand { .. }
             | Self::RefoldSums { .. } => Treatment::Recomputed,

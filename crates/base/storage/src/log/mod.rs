@@ -1,7 +1,7 @@
 //! The Raft logs of all groups.
 //!
 //! The consensus crate owns the entries. It encodes them with [`crate::codec`]; storage keeps
-//! them in the compact form, and returns them as they were.
+//! large ones compressed, and returns them as they were.
 
 mod log_batch;
 mod read;

@@ -9,8 +9,8 @@ use rocksdb::ReadOptions;
 
 use crate::{
     Error, GroupId, KeyRange, LogMeta, Order, Store,
-    compact::Expander,
     keys::{log_key, log_key_end, parse_log_key},
+    store::compression::Expander,
     store::engine::{LOG, family, for_each, range_options},
 };
 
@@ -102,7 +102,7 @@ impl Store {
         let entries = self.db().raw_iterator_cf_opt(family(self.db(), LOG)?, options);
         let (mut expander, mut broken) = (Expander::default(), None);
         for_each(entries, order, self.read_error("read the log"), |key, record| {
-            match expander.value(key, record) {
+            match expander.value(record) {
                 Ok(entry) => row(key, entry),
                 Err(error) => {
                     broken = Some(error);

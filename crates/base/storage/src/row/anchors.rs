@@ -8,11 +8,11 @@ use std::{
 
 use acquaint_identity::{Contribution, Evidence, FactId};
 use acquaint_profile::rollup::{Fields, PartReader, Parts};
-use acquaint_profile::{Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
+use acquaint_profile::{Interaction, Rollup, StrandId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{Causes, stored};
-use crate::codec::{self, Body, Stored};
+use super::stored;
+use crate::codec::{Body, Stored};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -115,11 +115,15 @@ impl RollupRow {
 
     /// Decodes only some parts of a row.
     pub fn decode_parts(bytes: &[u8], reader: &PartReader) -> Result<Self, Error> {
+        Self::next_in(&mut Body::of::<Self>(bytes)?, reader)
+    }
+
+    /// The same for a row that is the next field of a value.
+    pub(crate) fn next_in(body: &mut Body<'_>, reader: &PartReader) -> Result<Self, Error> {
         if reader.parts() == Parts::ALL {
-            return codec::decode(bytes);
+            return body.next();
         }
-        let mut body = Body::of::<Self>(bytes)?;
-        let rollup = reader.rollup(&mut body)?;
+        let rollup = reader.rollup(body)?;
         let (has_texts, has_overflow) = body.next()?;
         Ok(Self { rollup, has_texts, has_overflow })
     }
@@ -137,22 +141,6 @@ pub struct StrandRow {
 /// An index entry from a strand to one of its interactions. The key contains all data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StrandInteractionRow;
-
-/// Evidence to be delivered to the identity group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OutboxRow {
-    /// The workspace.
-    pub workspace: WorkspaceId,
-    /// The complete evidence of one strand and source.
-    pub evidence: Evidence,
-    /// The causes of its change.
-    pub causes: Causes,
-}
-
-impl Stored for OutboxRow {
-    const NAME: &'static str = "OutboxRow";
-    const VERSION: u8 = 2;
-}
 
 /// The size of a workspace's interactions in one group, as they are encoded before compression.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

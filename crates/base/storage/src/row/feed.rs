@@ -130,7 +130,8 @@ impl FactSections {
     pub const SENTIMENT: Self = Self(1 << 7);
     /// All of them.
     pub const ALL: Self = Self((1 << 8) - 1);
-    /// No section, but the mark that the interactions are routine events without words of their own.
+    /// No section, but the mark that the interactions are routine events without words of their
+    /// own.
     pub const ONLY_ACTIVITY: Self = Self(1 << 8);
 
     /// The sections of both sets.

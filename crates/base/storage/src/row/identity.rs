@@ -1,11 +1,11 @@
 //! The rows of an identity group.
 
-use acquaint_identity::RowValue;
+use acquaint_identity::{RowValue, Vertex};
 use serde::{Deserialize, Serialize};
 
 use super::{FeedPosition, stored};
 
-/// A row of a workspace's identity graph.
+/// A loose row of a workspace's identity graph.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IdentityRow(pub RowValue);
 
@@ -16,4 +16,4 @@ pub struct WatermarkRow {
     pub position: FeedPosition,
 }
 
-stored!(IdentityRow, WatermarkRow);
+stored!(Vertex, IdentityRow, WatermarkRow);

@@ -11,10 +11,12 @@ mod consensus;
 mod erasure_survey;
 mod experience;
 mod feed;
+mod head;
 mod hold;
 mod identity;
 mod layout;
 mod lifecycle;
+mod outbox;
 mod refold;
 mod registry;
 mod revoked_scope;
@@ -23,8 +25,8 @@ mod story;
 mod webhook;
 
 pub use anchors::{
-    FeedPosition, InteractionRow, OutboxRow, RollupRow, SeenRow, StoredBytesRow,
-    StrandInteractionRow, StrandRow,
+    FeedPosition, InteractionRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow,
+    StrandRow,
 };
 pub use audit::{
     ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow, Repeats, ShownPart, ShownProfile,
@@ -41,6 +43,8 @@ pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
     FeedCursor, FeedEntryRow, ValueEffects,
 };
+pub(crate) use head::Mark;
+pub use head::{Head, MarkId, Shelved};
 pub use hold::Hold;
 pub use identity::{IdentityRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
@@ -48,6 +52,7 @@ pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, OwnIdentifier, RetentionRow,
     ScrubRow, TextSearch, Tombstone, UndoRow,
 };
+pub use outbox::{OutboxRecord, OutboxRow};
 pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{
     AccessKeyRow, AccessRight, MemberRow, NodeRow, OrderSources, PeerProofRow, PrivacyPolicyRow,

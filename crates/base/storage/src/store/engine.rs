@@ -17,20 +17,20 @@ use rocksdb::{
 
 use crate::{Error, KeyRange};
 
-/// The packs of anchors, vertices and outboxes.
-pub(crate) const PACKS: &str = "packs";
-/// The loose rows that are written once.
+/// The heads and the vertices, which messages write again and again.
+pub(crate) const CURRENT: &str = "current";
+/// The rows that are written once.
 pub(crate) const HISTORY: &str = "history";
-/// The other loose rows.
+/// The other rows.
 pub(crate) const ROWS: &str = "rows";
 /// The Raft logs.
 pub(crate) const LOG: &str = "log";
 /// The metadata of each group.
 pub(crate) const META: &str = "meta";
 /// All column families, including RocksDB's own, which stays empty.
-pub(crate) const FAMILIES: [&str; 6] = ["default", LOG, META, PACKS, HISTORY, ROWS];
+pub(crate) const FAMILIES: [&str; 6] = ["default", LOG, META, CURRENT, HISTORY, ROWS];
 /// The column families with the state of the groups.
-pub(crate) const STATE: [&str; 3] = [PACKS, HISTORY, ROWS];
+pub(crate) const STATE: [&str; 3] = [CURRENT, HISTORY, ROWS];
 
 /// The length of the key prefix in the bloom filters. It covers slot, kind, workspace and anchor in
 /// rows of an anchor; in identity graph rows it covers section, kind, workspace, epoch, table and
@@ -43,8 +43,8 @@ const WRITE_BUFFER_BLOOM: f64 = 0.02;
 const BLOOM_BITS: f64 = 10.0;
 /// The block size: point reads of small rows need small blocks, compression needs large ones.
 const BLOCK_BYTES: usize = 8 << 10;
-/// The block size of packs. A lookup decompresses a block for each pack that is not cached.
-const PACK_BLOCK_BYTES: usize = 4 << 10;
+/// The block size of heads and vertices. A lookup decompresses a block for each uncached one.
+const CURRENT_BLOCK_BYTES: usize = 4 << 10;
 /// The total size of all write buffers.
 const WRITE_BUFFERS_BYTES: usize = 256 << 20;
 /// The maximum size of the write-ahead log, which recovery has to read.
@@ -117,15 +117,14 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
     let mut table = table_options(cache);
     let mut options = Options::default();
     // LZ4 also at the last level: see `docs/internals/write-path.md`.
-    // An entry of a log is large, so its compact form leaves no repetitions.
-    let is_compact = name == LOG;
-    options.set_compression_type(if is_compact {
+    // An entry of a log is large, so its own compression leaves no repetitions.
+    options.set_compression_type(if name == LOG {
         DBCompressionType::None
     } else {
         DBCompressionType::Lz4
     });
     match name {
-        PACKS | HISTORY | ROWS => {
+        CURRENT | HISTORY | ROWS => {
             table.set_bloom_filter(BLOOM_BITS, false);
             // Point reads find a row within a block by hash instead of binary search.
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
@@ -135,7 +134,7 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
             options.set_memtable_whole_key_filtering(true);
             options.set_write_buffer_size(if name == ROWS { 32 << 20 } else { 64 << 20 });
             match name {
-                PACKS => table.set_block_size(PACK_BLOCK_BYTES),
+                CURRENT => table.set_block_size(CURRENT_BLOCK_BYTES),
                 _ => {
                     options.set_prefix_extractor(SliceTransform::create_fixed_prefix(PREFIX_BYTES))
                 }

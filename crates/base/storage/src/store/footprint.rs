@@ -25,14 +25,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::place::{KIND_AT, TABLE_AT, owner_of, owner_of_range, thing_of};
 use crate::KeyRange;
 use crate::keys::{is_table_of_every_command, kind};
-use crate::layout::{owner_of, owner_of_range, thing_of};
 
-/// The offset of the kind in a key, after the section.
-const KIND_AT: usize = 2;
-/// The offset of the table in a key of the identity graph, after workspace and epoch.
-const TABLE_AT: usize = KIND_AT + 9;
 /// The number of cells that track changes, with eight bytes each. A power of two.
 const CELLS: usize = 1 << 20;
 /// The initial capacity of a footprint, sufficient for most lookups.
@@ -219,7 +215,7 @@ impl Reads {
 }
 
 /// The cell of a row, if the row is tracked.
-fn cell(key: &[u8]) -> Option<u32> {
+pub(super) fn cell(key: &[u8]) -> Option<u32> {
     if let Some(owner) = owner_of(key) {
         return Some(cell_by_hash(&owner));
     }

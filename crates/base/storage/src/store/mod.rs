@@ -16,6 +16,7 @@
 
 mod batch;
 mod bulk;
+pub(crate) mod compression;
 pub(crate) mod damage;
 pub(crate) mod derived;
 pub(crate) mod directory;
@@ -29,18 +30,23 @@ mod manifest_marker;
 pub(crate) mod open_databases;
 mod opening;
 mod options;
+mod place;
 mod read;
 pub(crate) mod read_budget;
+mod reader;
 pub(crate) mod remote;
 mod replacement;
 pub(crate) mod row_cache;
 pub(crate) mod scrub;
 mod shrink;
 mod statistics;
+#[cfg(test)]
+mod tests;
 mod torn_manifest;
 mod verification;
 mod view;
 mod wal_sync_marker;
+mod walk;
 mod writes;
 
 use std::{
@@ -69,6 +75,7 @@ pub use verification::Verification;
 pub use view::View;
 
 use self::{
+    compression::Compressor,
     damage::Damage,
     disk_space::DiskSpaceGuard,
     engine::{LOG, META, family},
@@ -76,6 +83,7 @@ use self::{
     manifest_marker::ManifestMarker,
     open_databases::OpenDatabase,
     opening::recover_db,
+    reader::Records,
     replacement::Replacements,
     row_cache::RowCache,
     wal_sync_marker::WalSyncMarker,
@@ -83,9 +91,7 @@ use self::{
 };
 use crate::{
     Error, GroupId, LogBatch, StateMeta, codec,
-    compact::Compactor,
     keys::{Meta, NODE_KEY},
-    layout::Records,
     log::LogWrite,
     row::NodeRow,
 };
@@ -230,11 +236,11 @@ impl Store {
     pub fn write_log(&self, batch: LogBatch) -> Result<(), Error> {
         let (log, meta) = (family(self.db(), LOG)?, family(self.db(), META)?);
         let mut writes = WriteBatch::default();
-        let mut compactor = Compactor::default();
+        let mut compressor = Compressor::default();
         for write in batch.writes {
             match write {
                 LogWrite::PutLog { key, value } => {
-                    writes.put_cf(log, key, compactor.record(&key, &value));
+                    writes.put_cf(log, key, compressor.record(&value));
                 }
                 LogWrite::DeleteLog { from, to } => writes.delete_range_cf(log, from, to),
                 LogWrite::PutMeta { key, value } => writes.put_cf(meta, key, value),

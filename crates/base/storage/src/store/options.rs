@@ -9,7 +9,7 @@ use super::DiskSpaceProbe;
 pub struct StoreOptions {
     /// The data directory. RocksDB and the snapshots each have a subdirectory.
     pub path: PathBuf,
-    /// The size of the cache, for the blocks of all tables and for recent packs.
+    /// The size of the cache, for the blocks of all tables and for recent rows.
     pub cache_bytes: usize,
     /// The minimum of free disk space, for [`crate::Store::check_disk_space`].
     pub free_bytes_min: u64,

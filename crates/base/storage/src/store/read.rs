@@ -1,8 +1,13 @@
 //! The trait for reading rows from a view or a batch.
 
+use std::sync::Arc;
+
+use acquaint_identity::{KeyId, Vertex};
+
 use super::Order;
+use crate::row::Head;
 use crate::{
-    Error, Key, KeyRange,
+    Anchor, Error, Key, KeyRange, PartitionId,
     codec::{self, Stored},
 };
 
@@ -29,6 +34,44 @@ pub trait Read {
         order: Order,
         limit: usize,
     ) -> Result<Vec<RowBytes>, Error>;
+
+    /// The keys of up to `limit` rows of a range.
+    fn scan_keys(
+        &self,
+        range: &KeyRange,
+        order: Order,
+        limit: usize,
+    ) -> Result<Vec<Vec<u8>>, Error> {
+        Ok(self.scan_bytes(range, order, limit)?.into_iter().map(|(key, _)| key).collect())
+    }
+
+    /// The first heads or vertices of a range. The caller keeps a small part of each, so they
+    /// count little against a budget.
+    fn scan_records<T: Stored>(
+        &self,
+        range: &KeyRange,
+        limit: usize,
+    ) -> Result<Vec<(Key, T)>, Error> {
+        self.scan(range, Order::Ascending, limit)
+    }
+
+    /// The head of an anchor. That of an unknown one is empty.
+    fn head(&self, anchor: Anchor) -> Result<Arc<Head>, Error>;
+
+    /// The record of a vertex.
+    fn vertex(&self, partition: PartitionId, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        Ok(self.get(&partition.vertex_key(vertex))?.map(Arc::new))
+    }
+
+    /// Several of them at once, in the order of their ids.
+    fn vertices(
+        &self,
+        partition: PartitionId,
+        vertices: &[KeyId],
+    ) -> Result<Vec<Option<Arc<Vertex>>>, Error> {
+        let keys = Vec::from_iter(vertices.iter().map(|vertex| partition.vertex_key(*vertex)));
+        Ok(self.multi_get(&keys)?.into_iter().map(|record| record.map(Arc::new)).collect())
+    }
 
     /// A row.
     fn get<T: Stored>(&self, key: &Key) -> Result<Option<T>, Error> {

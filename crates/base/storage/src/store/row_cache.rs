@@ -1,8 +1,8 @@
 //! The cache of rows in front of RocksDB, in which each read searches a write buffer.
 //!
-//! It holds packs, which are read several times within a second of a message: by the next lookup,
-//! the search indexer and the next message. It also holds the few rows that every command reads,
-//! and short histories of anchors.
+//! It holds heads and vertices, which are read several times within a second of a message: by the
+//! next lookup, the search indexer and the next message. It also holds the few rows that every
+//! command reads, and short histories of anchors.
 //!
 //! - An entry is a row, or its absence, at a time on the clock of the footprints. A reader uses it
 //!   only if the row has not changed since that time, nor since its own view was taken.
@@ -14,9 +14,11 @@ use std::sync::Arc;
 use quick_cache::sync::{Cache, DefaultLifecycle};
 use quick_cache::{DefaultHashBuilder, OptionsBuilder, Weighter};
 
-use super::footprint::{Changes, cell_by_hash, is_of_every_command};
+use super::engine::CURRENT;
+use super::footprint::{Changes, cell, cell_by_hash, is_of_every_command};
+use super::place::family_of;
 use crate::Error;
-use crate::layout::ShortKey;
+use crate::keys::ShortKey;
 
 /// The largest cached row.
 pub(crate) const ROW_BYTES_MAX: usize = 16 << 10;
@@ -30,7 +32,7 @@ const REUSED_SHARE: f64 = 0.5;
 /// The cached rows, by their place.
 pub(crate) struct RowCache(Cache<Place, CachedRow, Bytewise>);
 
-/// The cell of an entry in the footprints, and whether it is the history beside a pack.
+/// The cell of an entry in the footprints, and whether it is the history beside a head.
 type Place = (u32, bool);
 
 /// A value or its absence.
@@ -45,18 +47,15 @@ pub(crate) struct CacheKey {
 }
 
 impl CacheKey {
-    pub(crate) fn of_pack(key: ShortKey) -> Option<Self> {
-        key.is_tracked().then(|| Self { key, cell: cell_by_hash(&key), is_history: false })
-    }
-
-    /// The key of the interactions of the anchor with this pack.
-    pub(crate) fn of_history(pack: ShortKey) -> Self {
-        Self { key: pack, cell: cell_by_hash(&pack), is_history: true }
+    /// The key of the interactions of an anchor, by the start that their keys share.
+    pub(crate) fn of_history(owner: ShortKey) -> Self {
+        Self { key: owner, cell: cell_by_hash(&owner), is_history: true }
     }
 
     pub(crate) fn of_row(key: &[u8]) -> Option<Self> {
-        let key = is_of_every_command(key).then(|| ShortKey::joined(key, &[]))??;
-        Some(Self { key, cell: cell_by_hash(&key), is_history: false })
+        let is_cached = family_of(key) == CURRENT || is_of_every_command(key);
+        let key = is_cached.then(|| ShortKey::joined(&[key]))??;
+        Some(Self { key, cell: cell(&key)?, is_history: false })
     }
 
     fn place(self) -> Place {
@@ -109,7 +108,8 @@ impl RowCache {
         (row.key == key && changes.is_row_unchanged(key.cell, row.at.min(at))).then_some(row.value)
     }
 
-    /// Adds a row, unless it has changed since `at`: the start of its read, or the end of its write.
+    /// Adds a row, unless it has changed since `at`: the start of its read, or the end of its
+    /// write.
     pub(crate) fn add(&self, changes: &Changes, key: CacheKey, value: Cached, at: u64) {
         let is_small = value.as_deref().is_none_or(|value| value.len() <= ROW_BYTES_MAX);
         if is_small && changes.is_row_unchanged(key.cell, at) {

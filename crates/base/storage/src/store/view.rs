@@ -1,6 +1,10 @@
 //! A consistent view of the rows.
 
-use std::{cell::Cell, ops::ControlFlow};
+use std::{
+    cell::{Cell, RefCell},
+    ops::ControlFlow,
+    sync::Arc,
+};
 
 use acquaint_profile::{IdentifierId, WorkspaceId};
 use rocksdb::ReadOptions;
@@ -10,16 +14,20 @@ use super::{
     engine::{META, family},
     footprint::Reads,
     read_budget::Meter,
+    reader::Reader,
     remote::{OnRow, OnValue, RangeRead, Remote, Wanted},
     replacement::Replaced,
 };
+use crate::row::Head;
 use crate::{
-    Error, GroupId, Key, KeyRange, StateMeta,
+    Anchor, Error, GroupId, Key, KeyRange, StateMeta,
     codec::{self, Stored},
     keys::Meta,
-    layout::Reader,
     row::PositionRow,
 };
+
+/// What a head or a vertex counts against a budget if only a small part of it is kept.
+const PASSED_BYTES: usize = 128;
 
 /// A consistent view of all rows at one time. Hold it for one request only: RocksDB cannot free the
 /// space of old rows while a view can see them.
@@ -36,6 +44,8 @@ pub struct View<'a> {
     /// The rows read through this view, if they are recorded.
     reads: Option<Reads>,
     meter: Meter,
+    /// The head that was decoded last. Most readers ask one anchor several questions in a row.
+    last_head: RefCell<Option<(Anchor, Arc<Head>)>>,
 }
 
 impl<'a> View<'a> {
@@ -44,7 +54,8 @@ impl<'a> View<'a> {
         let (snapshot, (replaced, remote)) = store.replacements().during(|| store.db().snapshot());
         let rows = Reader::new(store.records(), Some((snapshot, at)));
         let remote = remote.map(|groups| Remote::new(groups, store.remote_rows()));
-        Self { store, rows, replaced, remote, reads: None, meter: Meter::default() }
+        let (meter, last_head) = Default::default();
+        Self { store, rows, replaced, remote, reads: None, meter, last_head }
     }
 
     pub(crate) fn without_remote(self) -> Self {
@@ -79,6 +90,17 @@ impl<'a> View<'a> {
         self.meter.refund(bytes);
     }
 
+    /// Decodes a value that was just read and will soon be dropped.
+    pub(crate) fn glance<T: Stored>(&self, value: &[u8]) -> Result<T, Error> {
+        self.pass(value);
+        codec::decode(value)
+    }
+
+    /// Refunds a value that was just read and is not kept, except for the time of its read.
+    pub(crate) fn pass(&self, value: &[u8]) {
+        self.refund(value.len().saturating_sub(PASSED_BYTES) as u64);
+    }
+
     /// The bytes that are counted so far.
     pub fn spent(&self) -> u64 {
         self.meter.spent()
@@ -91,6 +113,8 @@ impl<'a> View<'a> {
 
     /// Starts a new footprint with the rows of `with`, and forgets all other reads.
     pub fn begin_footprint(&self, with: &Footprint) {
+        // It is not read again, so it would be missing in the new footprint.
+        self.last_head.take();
         if let Some(reads) = &self.reads {
             reads.restart(with);
         }
@@ -335,6 +359,45 @@ impl Read for View<'_> {
 
     fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error> {
         self.multi_get_bytes(keys, codec::decode)
+    }
+
+    fn scan_keys(
+        &self,
+        range: &KeyRange,
+        order: Order,
+        limit: usize,
+    ) -> Result<Vec<Vec<u8>>, Error> {
+        View::scan_keys(self, range, order, limit)
+    }
+
+    fn scan_records<T: Stored>(
+        &self,
+        range: &KeyRange,
+        limit: usize,
+    ) -> Result<Vec<(Key, T)>, Error> {
+        let mut records = Vec::new();
+        if limit > 0 {
+            let wanted = Wanted { rows_max: limit, ..Wanted::ALL };
+            self.read_range(range, Order::Ascending, wanted, &mut |key, value| {
+                records.push(Key::decode(key).and_then(|key| Ok((key, self.glance(value)?))));
+                if records.len() < limit {
+                    ControlFlow::Continue(())
+                } else {
+                    ControlFlow::Break(())
+                }
+            })?;
+        }
+        records.into_iter().collect()
+    }
+
+    fn head(&self, anchor: Anchor) -> Result<Arc<Head>, Error> {
+        if let Some((_, head)) = self.last_head.borrow().as_ref().filter(|last| last.0 == anchor) {
+            return Ok(Arc::clone(head));
+        }
+        let head = self.get_bytes(&anchor.head_key(), |bytes| self.glance(bytes))?;
+        let head = head.map_or_else(Head::empty, Arc::new);
+        self.last_head.replace(Some((anchor, Arc::clone(&head))));
+        Ok(head)
     }
 
     fn scan_bytes(

@@ -35,8 +35,9 @@ pub(crate) fn add_to(frozen: &mut Frozen) {
     frozen.add([("index", NotableRow { things: vec![entry] })]);
     frozen.add([("index", OfThingRow(fingerprint))]);
     let causes = Causes::LIVE.with(Causes::IMPORT);
-    frozen
-        .add([("outbox", OutboxRow { workspace: WORKSPACE, evidence: super::evidence(), causes })]);
+    let row = OutboxRow { workspace: WORKSPACE, evidence: super::evidence(), causes };
+    frozen.add([("outbox", OutboxRecord(vec![(POSITION, row)]))]);
+    frozen.add([("small", crate::anchor::sample_head())]);
     frozen.add([("position", POSITION)]);
     frozen.add([("bytes", StoredBytesRow { bytes: 1 << 33 })]);
     frozen.add([("rules", reading())]);

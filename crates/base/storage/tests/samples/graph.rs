@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use acquaint_identity::{
-    Day, FactId, KeptOwners, KeyId, OwnershipPeriod, Refusal, RevokedMessage, Safeguard, Source,
-    Statement, StrandId,
+    Day, Evidence, EvidenceIdentifier, FactId, KeptOwners, KeyId, Memory, OwnershipPeriod, Rank,
+    Refusal, Resolver, RevokedMessage, Rules, Safeguard, Source, Statement, StrandId, Vertex,
 };
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
@@ -19,6 +19,7 @@ const B: KeyId = KeyId([0xB2; 16]);
 
 pub(crate) fn add_to(frozen: &mut Frozen) {
     frozen.add(super::graph_rows().into_iter().map(|(name, row)| (name, IdentityRow(row))));
+    frozen.add(vertices());
     frozen.add([("watermark", WatermarkRow { position: POSITION })]);
     frozen.add(commands());
     frozen.add([
@@ -35,6 +36,22 @@ pub(crate) fn add_to(frozen: &mut Frozen) {
         ("not-building", IdentityOutcome::NotNow(RulesRefusal::NotBuilding { epoch: 300 })),
         ("not-ready", IdentityOutcome::NotNow(RulesRefusal::NotReady { epoch: 300 })),
     ]);
+}
+
+/// The records of a login and of her address, which one piece of evidence has created.
+fn vertices() -> [(&'static str, Vertex); 2] {
+    let rules = Rules::standard(&[("user_id", true), ("email", false)]);
+    let identifier =
+        |rank, byte| EvidenceIdentifier { rank: Rank(rank), ..super::evidence_identifier(byte) };
+    let mut identifiers = vec![identifier(0, 0x11), identifier(1, 0x22)];
+    identifiers[0].canonical = "u-1".to_owned();
+    let evidence = Evidence { identifiers, ..super::evidence() };
+    let effects = Resolver::new(&Memory::default(), &rules).observe(&[evidence]).unwrap();
+    let of_rank = |rank| {
+        let mut records = effects.vertices.iter().filter_map(|(_, record)| record.as_deref());
+        records.find(|record| record.row().unwrap().rank == Rank(rank)).unwrap().clone()
+    };
+    [("login", of_rank(0)), ("address", of_rank(1))]
 }
 
 pub(crate) fn commands() -> Vec<(&'static str, IdentityCommand)> {

@@ -51,7 +51,10 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
         (Slot::new(0x0ABC).unwrap(), WORKSPACE, IdentifierId([0xA1; 16]));
     let (group, identity, index, seq) =
         (GroupId::Anchors(0x12), GroupId::Identity(3), 0x0102_0304_0506_0708, 0x0A0B_0C0D);
+    let vertex = identity::KeyId([0x11; 16]);
     let mut keys = vec![
+        ("head", Key::Head { slot, workspace, anchor }),
+        ("vertex", Key::Vertex { group: identity, workspace, epoch: 0x0A0B_0C0D, vertex }),
         ("interaction", Key::Interaction { slot, workspace, anchor, time: TIME, row: ROW }),
         (
             "interaction.before-1970",

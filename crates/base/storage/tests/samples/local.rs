@@ -17,7 +17,7 @@ pub(crate) fn add_to(frozen: &mut Frozen) {
     let node =
         NodeRow { cluster: [0xC1; 16], node: 300, slot_map, peers, is_first: false, generation: 7 };
     frozen.add([("node", node)]);
-    let name = "packs-000000.sst".to_owned();
+    let name = "current-000000.sst".to_owned();
     let manifest = Manifest {
         group: GroupId::Anchors(2),
         slot_map,

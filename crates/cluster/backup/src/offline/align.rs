@@ -12,11 +12,12 @@ use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
 };
 use acquaint_storage::row::{
-    Causes, FeedPosition, IdentityRow, OutboxRow, RefoldsRow, RevokedScope, StrandRow, WatermarkRow,
+    Causes, FeedPosition, IdentityRow, OutboxRecord, OutboxRow, RefoldsRow, RevokedScope,
+    WatermarkRow,
 };
-use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
+use acquaint_storage::{Anchor, GroupId, Key, KeyRange, MessageHash, Read, Slot};
 
-use super::Offline;
+use super::{Offline, PAGE_ROWS};
 use crate::Error;
 
 fn inputs(identity: GroupId, workspace: WorkspaceId, prefix: &RowPrefix) -> KeyRange {
@@ -136,12 +137,14 @@ impl Offline {
         }
         let FeedPosition { index, seq } = delivered.values().min().copied().unwrap_or_default();
         let range = KeyRange::outbox(group).after(&Key::Outbox { group, index, seq });
-        self.for_pages::<OutboxRow>(range, |offline, rows| {
-            let undelivered = rows.into_iter().filter_map(|(key, row)| {
-                let Key::Outbox { index, seq, .. } = key else { return None };
-                (delivered.get(&row.workspace) < Some(&FeedPosition { index, seq })).then_some(row)
+        self.for_pages::<OutboxRecord>(range, |offline, records| {
+            let rows = records.into_iter().flat_map(|(_, OutboxRecord(rows))| rows);
+            let undelivered = rows.filter_map(|(position, row)| {
+                (delivered.get(&row.workspace) < Some(&position)).then_some(row)
             });
-            page(offline, undelivered.collect())
+            // A page of records has many times as many rows.
+            let undelivered = Vec::from_iter(undelivered);
+            undelivered.chunks(PAGE_ROWS).try_for_each(|rows| page(offline, rows.to_vec()))
         })
     }
 
@@ -167,23 +170,28 @@ impl Offline {
                 offline.observe(identity, from, retractions.into_iter())
             })?;
             for slot in (0..Slot::COUNT).filter_map(Slot::new) {
-                self.for_pages::<StrandRow>(
-                    KeyRange::workspace_strands(slot, workspace),
-                    |offline, rows| {
-                        let all = rows.into_iter().flat_map(|(_, row)| row.sources.into_values());
-                        offline.observe(identity, from, all.map(|evidence| (workspace, evidence)))
-                    },
-                )?;
+                self.observe_strands(identity, KeyRange::heads(slot, workspace))?;
             }
         }
         Ok(())
     }
 
+    /// Applies the evidence of all strands under a range of heads.
+    fn observe_strands(&mut self, identity: GroupId, heads: KeyRange) -> Result<(), Error> {
+        let mut after = None;
+        loop {
+            let page = Anchor::strands_in(heads.clone(), after, PAGE_ROWS, &self.store.view())?;
+            let Some(&(anchor, strand, _)) = page.last() else { return Ok(()) };
+            after = Some((anchor, strand));
+            let all = page.into_iter().flat_map(|(.., row)| row.sources.into_values());
+            self.observe(identity, GroupId::Anchors(0), all.map(|one| (anchor.workspace, one)))?;
+        }
+    }
+
     /// Whether a strand has exactly this evidence.
     fn has_strand(&self, workspace: WorkspaceId, evidence: &Evidence) -> Result<bool, Error> {
-        let (anchor, strand) = (IdentifierId(evidence.anchor.0), StrandId(evidence.strand.0));
-        let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
-        let row = self.store.view().get::<StrandRow>(&key)?;
+        let anchor = Anchor::new(workspace, IdentifierId(evidence.anchor.0));
+        let row = anchor.strand(StrandId(evidence.strand.0), &self.store.view())?;
         Ok(row.is_some_and(|row| row.sources.get(&evidence.source.0) == Some(evidence)))
     }
 

@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::IdentifierId;
 use acquaint_replica::members::FIRST_NODE;
 use acquaint_storage::row::{
-    BackupRow, FeedCursor, FeedPosition, MembersRow, MembershipRow, NodeRow, OutboxRow,
-    PositionRow, SettingRow, VoteRow, WatermarkRow,
+    BackupRow, FeedCursor, FeedPosition, MembersRow, MembershipRow, NodeRow, OutboxRecord,
+    OutboxRow, PositionRow, SettingRow, VoteRow, WatermarkRow,
 };
 use acquaint_storage::{
     GroupId, Key, KeyRange, LogBatch, LogMeta, Slot, SlotMap, StateMeta, codec,
@@ -139,9 +139,9 @@ impl Offline {
             if let GroupId::Anchors(_) = group {
                 store.delete_rows(&KeyRange::outbox(group))?;
                 let mut rows = store.batch(group);
-                for (seq, row) in (1..).zip(handover.outboxes.get(&group).into_iter().flatten()) {
-                    rows.put(&Key::Outbox { group, index, seq }, row);
-                }
+                let kept = (1..).zip(handover.outboxes.get(&group).into_iter().flatten());
+                let kept = kept.map(|(seq, row)| (FeedPosition { index, seq }, row.clone()));
+                OutboxRecord::write_all(kept.collect(), &mut rows);
                 rows.commit()?;
             }
             self.begin_log(group, index, cluster.members[&group].clone())?;

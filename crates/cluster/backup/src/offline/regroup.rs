@@ -11,9 +11,11 @@ use acquaint_profile::WorkspaceId;
 use acquaint_replica::SLOT_MAP;
 use acquaint_storage::command::{AnchorsCommand, ChangeHold, HoldChange};
 use acquaint_storage::row::{
-    NotableRow, OfThingRow, ReadingRow, RefoldsRow, Selection, SettingRow, StoredBytesRow, Sweep,
+    OfThingRow, ReadingRow, RefoldsRow, Selection, SettingRow, StoredBytesRow, Sweep,
 };
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, Slot, SlotMap};
+use acquaint_storage::{
+    Anchor, Batch, GroupId, Key, KeyRange, NotableRange, Order, Read, Slot, SlotMap, View,
+};
 
 use super::new_cluster::NewCluster;
 use super::{Offline, overlapping};
@@ -83,24 +85,42 @@ impl Offline {
         let mut batch = self.store.batch(GroupId::Registry);
         for workspace in self.workspaces()?.into_keys() {
             for slot in (0..Slot::COUNT).filter_map(Slot::new) {
-                let mut next = Some(KeyRange::workspace_notable(slot, workspace));
+                let mut next = Some(KeyRange::heads(slot, workspace));
                 while let Some(range) = next.take() {
-                    let page = view.scan::<NotableRow>(&range, Order::Ascending, PAGE_ROWS)?;
-                    next = page.get(PAGE_ROWS - 1).map(|(key, _)| range.after(key));
-                    for (key, row) in &page {
-                        for entry in &row.things {
-                            if let Some(of_thing) = key.of_thing(map.group_of(slot), entry) {
-                                batch.put(&of_thing, &OfThingRow(entry.fingerprint));
-                            }
-                        }
-                    }
-                    if batch.len() >= PAGE_ROWS {
-                        mem::replace(&mut batch, self.store.batch(GroupId::Registry)).commit()?;
+                    let page = Anchor::heads_in(&range, PAGE_ROWS, &view)?;
+                    next = page.get(PAGE_ROWS - 1).map(|(last, _)| range.after(&last.head_key()));
+                    for (anchor, _) in page {
+                        self.index_things_of(anchor, map.group_of(slot), &view, &mut batch)?;
                     }
                 }
             }
         }
         Ok(batch.commit()?)
+    }
+
+    /// The same for one anchor. A full batch is committed, and replaced.
+    fn index_things_of<'a>(
+        &'a self,
+        anchor: Anchor,
+        group: GroupId,
+        view: &View<'_>,
+        batch: &mut Batch<'a>,
+    ) -> Result<(), Error> {
+        let mut next = Some(NotableRange::All(None));
+        while let Some(range) = next {
+            let page = anchor.notable(range, Order::Ascending, PAGE_ROWS, view)?;
+            next = page.get(PAGE_ROWS - 1).map(|(last, _)| NotableRange::All(Some(*last)));
+            for (place, row) in page {
+                for entry in &row.things {
+                    let key = anchor.thing_key(group, place.position, entry);
+                    batch.put(&key, &OfThingRow(entry.fingerprint));
+                }
+            }
+            if batch.len() >= PAGE_ROWS {
+                mem::replace(batch, self.store.batch(GroupId::Registry)).commit()?;
+            }
+        }
+        Ok(())
     }
 
     /// The rules by which all these groups have read a workspace. If only some had new rules yet, a

@@ -19,8 +19,12 @@ use super::refold;
 use super::revoke::revoke;
 use super::slots::Slots;
 
-/// Rows that one trim deletes. A longer command would delay the group; the next trim continues.
-const TRIM_ROWS_MAX: usize = 10_000;
+/// The number and the size of the records at which a trim ends. A longer command would delay the
+/// group; the next trim continues.
+const TRIM_RECORDS_MAX: usize = 10_000;
+const TRIM_BYTES_MAX: usize = 8 << 20;
+/// The records in one of its reads.
+const TRIM_PAGE_RECORDS: usize = 64;
 
 /// The state machine of one anchors group.
 pub struct AnchorsMachine {
@@ -191,18 +195,22 @@ impl AnchorsMachine {
 
 fn trim(
     batch: &mut Batch<'_>,
-    mut range: KeyRange,
+    range: KeyRange,
     end: &Key,
     trimmed: &mut Option<Key>,
 ) -> Result<AnchorsOutcome, Error> {
-    if let Some(last) = trimmed.as_ref() {
-        range = range.after(last);
-    }
-    let rows = batch.scan_bytes(&range.before(end), Order::Ascending, TRIM_ROWS_MAX)?;
-    for (key, _) in rows {
-        let key = Key::decode(&key)?;
-        batch.delete(&key);
-        *trimmed = Some(key);
+    let (mut records, mut bytes) = (0, 0);
+    while records < TRIM_RECORDS_MAX && bytes < TRIM_BYTES_MAX {
+        let rest = trimmed.iter().fold(range.clone(), KeyRange::after).before(end);
+        let page = batch.scan_bytes(&rest, Order::Ascending, TRIM_PAGE_RECORDS)?;
+        records += page.len();
+        for (key, record) in &page {
+            bytes += record.len();
+            batch.delete(trimmed.insert(Key::decode(key)?));
+        }
+        if page.len() < TRIM_PAGE_RECORDS {
+            break;
+        }
     }
     Ok(AnchorsOutcome::Trimmed)
 }

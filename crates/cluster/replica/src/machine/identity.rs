@@ -11,7 +11,9 @@ use acquaint_identity::{
 };
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
-use acquaint_storage::row::{AllChanged, Causes, FeedChange, FeedPosition, WatermarkRow};
+use acquaint_storage::row::{
+    AllChanged, Causes, FeedChange, FeedPosition, IdentityRow, WatermarkRow,
+};
 use acquaint_storage::{Batch, Error, Graph, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -307,7 +309,10 @@ impl IdentityMachine {
         let fact = Fact { id, statement, author: String::new(), reason: String::new(), at_ms: 0 };
         self.serving_rules(at, workspace, batch, |serving_rules, batch| {
             let blank = FactRow { fact, undone: Some(undo) };
-            serving_rules.partition.write([(RowKey::Fact { fact: id }, Some(blank.into()))], batch);
+            batch.put(
+                &serving_rules.partition.key(RowKey::Fact { fact: id }),
+                &IdentityRow(blank.into()),
+            );
             Ok(outcome)
         })
     }

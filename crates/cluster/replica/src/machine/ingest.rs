@@ -3,7 +3,7 @@
 //! ```text
 //! message ─► seen? ─ yes ─► duplicate: the outcome names the strand's last outbox row
 //!              │ no
-//!              ├─► seen mark, interaction row, index row of the strand, part of the feed row
+//!              ├─► mark, interaction row, part of the feed row
 //!              ├─► notable? ─► row on its shelf of the index, and one for each of its things
 //!              ├─► rollup of the anchor; for a weak anchor, that of its day too
 //!              └─► strand: evidence changed? ─► outbox row
@@ -12,10 +12,10 @@
 //! - The key of a message is (message id, strand). The same id under other identifiers of the same
 //!   anchor is another message. Both rows get a flag, so that they do not depend on the order.
 //! - A message under the id of a thing is no evidence. Its strand only names its source.
-//! - Rollups and strands are read once per command, and written once, at its end.
+//! - Rollups and strands are taken from their heads once per command, and put back at its end.
 //! - A command writes one outbox row for each changed (strand, source), with the evidence at its
 //!   end.
-//! - All rows that a command needs are fetched together, before its first message is applied.
+//! - The heads that a command needs are fetched together, before its first message is applied.
 //! - The size of the new interaction rows is added to that of the workspace in this group.
 
 use std::collections::btree_map::Entry;
@@ -28,10 +28,10 @@ use acquaint_profile::{Day, Flags, IdentifierId, Interaction, StrandId, Timestam
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
     AddedInteractions, Causes, FeedChange, FeedPosition, InteractionRow, OutboxRow, ReadingRow,
-    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandRow,
 };
 use acquaint_storage::{
-    Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
+    Anchor, Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate,
 };
 
 use super::content::Content;
@@ -39,9 +39,6 @@ use super::outbox::Output;
 use super::seen::{MessageAt, Seen};
 use super::{notable, refold};
 use crate::rollups::indexed;
-
-/// The number of messages from which on rows are fetched together.
-const FETCHED_MESSAGES_MIN: usize = 4;
 
 /// The messages of one workspace in a command that is being applied.
 pub(super) struct Ingest {
@@ -65,7 +62,6 @@ pub(super) struct Ingest {
 /// The location of an interaction.
 #[derive(Clone, Copy)]
 struct InteractionLocation {
-    slot: Slot,
     anchor: IdentifierId,
     strand: StrandId,
     message: MessageHash,
@@ -99,9 +95,7 @@ impl Ingest {
         self.rules = refold::reading(self.workspace, batch)?;
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
-        if locations.len() >= FETCHED_MESSAGES_MIN {
-            self.fetch(&locations, batch)?;
-        }
+        batch.fetch_heads(locations.iter().map(|location| self.anchor(location)))?;
         let mut outcomes = Vec::with_capacity(locations.len());
         for (location, message) in locations.iter().zip(command.messages) {
             outcomes.push(self.message(*location, message, batch)?);
@@ -112,7 +106,7 @@ impl Ingest {
         }
         self.count_bytes(batch)?;
         self.report(output);
-        self.write(output, batch);
+        self.write(output, batch)?;
         Ok(outcomes)
     }
 
@@ -143,12 +137,6 @@ impl Ingest {
         Ok(())
     }
 
-    /// Fetches the heads of the anchors. A row brings the whole pack that it is in.
-    fn fetch(&self, locations: &[InteractionLocation], batch: &mut Batch<'_>) -> Result<(), Error> {
-        let total = |anchor| RollupId { workspace: self.workspace, anchor, day: None }.key();
-        batch.fetch(&Vec::from_iter(locations.iter().map(|location| total(location.anchor))))
-    }
-
     fn message(
         &mut self,
         location: InteractionLocation,
@@ -176,7 +164,7 @@ impl Ingest {
             let source = &interaction.source;
             refold::add_late_evidence(&mut self.refolds, strand, source, &contribution, batch);
         }
-        self.observe(&location, &interaction, identifiers, &contribution, causes, batch);
+        self.observe(&location, &interaction, identifiers, &contribution, causes, batch)?;
         self.stored_bytes += batch.put_measured(
             &self.interaction_key(&location, time),
             &InteractionRow {
@@ -186,7 +174,7 @@ impl Ingest {
                 revoked_by: BTreeSet::new(),
             },
         );
-        batch.put(&self.strand_interaction_key(&location, time), &StrandInteractionRow);
+        self.anchor(&location).add_to_strand(location.strand, (time, location.row), batch)?;
         Ok(MessageOutcome { duplicate: false, id_reused, kept_apart, outbox: None })
     }
 
@@ -249,12 +237,12 @@ impl Ingest {
         let at = self.message_at(location);
         let own = SeenRow { strand: location.strand, reused: false, time, row: location.row };
         let Seen::IdReused(first) = met else {
-            batch.put(&at.key(None), &own);
+            at.put(None, own, batch)?;
             return Ok(false);
         };
         let (front, behind) = own.share_id(first);
-        batch.put(&at.key(None), &front);
-        batch.put(&at.key(Some(behind.strand)), &behind);
+        at.put(None, front, batch)?;
+        at.put(Some(behind.strand), behind, batch)?;
         // With two of them already, the first one has its flag.
         if !first.reused {
             let met = InteractionLocation { row: first.row, ..*location };
@@ -279,8 +267,7 @@ impl Ingest {
     ) -> Result<bool, Error> {
         let (own, shelved) = indexed(interaction, &self.rules);
         if let Some(shelved) = &shelved {
-            let at = (self.workspace, location.anchor, location.row);
-            notable::put(at, interaction, shelved, batch);
+            notable::put((self.anchor(location), location.row), interaction, shelved, batch)?;
         }
         let place = (location.anchor, location.strand, interaction.time.day());
         let has_texts = interaction.has_texts();
@@ -322,9 +309,9 @@ impl Ingest {
         location: &InteractionLocation,
         batch: &Batch<'_>,
     ) -> Result<(), Error> {
+        let anchor = self.anchor(location);
         if let Entry::Vacant(strand) = self.strands.entry(location.place()) {
-            let row = batch.get::<StrandRow>(&strand_key(self.workspace, location.place()))?;
-            strand.insert(row.unwrap_or_default());
+            strand.insert(anchor.strand(location.strand, batch)?.unwrap_or_default());
         }
         Ok(())
     }
@@ -337,7 +324,8 @@ impl Ingest {
         contribution: &Contribution,
         causes: Causes,
         batch: &mut Batch<'_>,
-    ) {
+    ) -> Result<(), Error> {
+        let anchor = self.anchor(location);
         let place = location.place();
         let strand = self.strands.entry(place).or_default();
         let source = &interaction.source;
@@ -351,12 +339,12 @@ impl Ingest {
             strand.sources.insert(source.clone(), silent);
             if interaction.is_by_id() {
                 // Retention and revocations find an anchor by its strands.
-                batch.put(&strand_key(self.workspace, place), strand);
+                anchor.put_strand(place.strand, strand.clone(), batch)?;
             }
         }
         let Some(evidence) = strand.sources.get_mut(source).filter(|_| !interaction.is_by_id())
         else {
-            return;
+            return Ok(());
         };
         let changed = evidence.add(contribution);
         if changed {
@@ -367,12 +355,13 @@ impl Ingest {
             let position = FeedPosition { index: self.at.index, seq: *seq };
             strand.last_outbox = strand.last_outbox.max(Some(position));
         }
+        Ok(())
     }
 
     /// Writes rollups, changed strands and the outbox.
-    fn write(mut self, output: &mut Output, batch: &mut Batch<'_>) {
+    fn write(mut self, output: &mut Output, batch: &mut Batch<'_>) -> Result<(), Error> {
         for rollup in self.rollups.into_values() {
-            rollup.write(batch);
+            rollup.write(batch)?;
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;
@@ -380,7 +369,8 @@ impl Ingest {
             let strand = self.strands.get_mut(&place).expect("a changed strand was read");
             // The sources of a strand are adjacent, so it is written before the first one leaves.
             if written.replace(place) != Some(place) {
-                batch.put(&strand_key(self.workspace, place), strand);
+                let anchor = Anchor::new(self.workspace, place.anchor);
+                anchor.put_strand(place.strand, strand.clone(), batch)?;
             }
             let evidence = strand.sources.remove(&source).expect("a changed source has evidence");
             rows.push((seq, OutboxRow { workspace: self.workspace, evidence, causes }));
@@ -390,36 +380,20 @@ impl Ingest {
             let position = output.emit_row(row);
             debug_assert_eq!(position.seq, seq, "the strand names this row");
         }
+        Ok(())
+    }
+
+    fn anchor(&self, location: &InteractionLocation) -> Anchor {
+        Anchor::new(self.workspace, location.anchor)
     }
 
     fn message_at(&self, location: &InteractionLocation) -> MessageAt {
-        MessageAt { workspace: self.workspace, anchor: location.anchor, message: location.message }
+        MessageAt { anchor: self.anchor(location), message: location.message }
     }
 
     fn interaction_key(&self, location: &InteractionLocation, time: Timestamp) -> Key {
-        Key::Interaction {
-            slot: location.slot,
-            workspace: self.workspace,
-            anchor: location.anchor,
-            time,
-            row: location.row,
-        }
+        self.anchor(location).interaction_key((time, location.row))
     }
-
-    fn strand_interaction_key(&self, location: &InteractionLocation, time: Timestamp) -> Key {
-        Key::StrandInteraction {
-            slot: location.slot,
-            workspace: self.workspace,
-            anchor: location.anchor,
-            strand: location.strand,
-            time,
-            row: location.row,
-        }
-    }
-}
-
-fn strand_key(workspace: WorkspaceId, StrandPlace { anchor, strand }: StrandPlace) -> Key {
-    Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand }
 }
 
 impl InteractionLocation {
@@ -431,7 +405,6 @@ impl InteractionLocation {
         let (anchor, strand) = (message.anchor, message.strand);
         let hash = MessageHash::of(message.interaction.message_id.as_str());
         Self {
-            slot: Slot::of(&anchor),
             anchor,
             strand,
             message: hash,

@@ -4,60 +4,56 @@
 //! the rules have become since.
 
 use acquaint_profile::reading::{Shelf, ThingEntry};
-use acquaint_profile::{IdentifierId, Interaction, Trust, WorkspaceId};
-use acquaint_storage::row::{NotableRow, OfThingRow};
-use acquaint_storage::{Batch, Error, InteractionId, Key, Read, Slot};
+use acquaint_profile::{IdentifierId, Interaction, Trust};
+use acquaint_storage::row::{NotableRow, OfThingRow, Shelved};
+use acquaint_storage::{Anchor, Batch, Error, InteractionId};
 
 /// The place of an interaction, without its time.
-type Place = (WorkspaceId, IdentifierId, InteractionId);
+type Place = (Anchor, InteractionId);
 
 /// Puts a new interaction into the indexes.
 pub(super) fn put(
-    at: Place,
+    (anchor, id): Place,
     interaction: &Interaction,
     (shelf, row): &(Shelf, NotableRow),
     batch: &mut Batch<'_>,
-) {
-    let key = notable_key(at, interaction, *shelf);
+) -> Result<(), Error> {
+    let place = on_shelf(id, interaction, *shelf);
     for entry in &row.things {
-        if let Some(of_thing) = key.of_thing(batch.group(), entry) {
-            batch.put(&of_thing, &OfThingRow(entry.fingerprint));
-        }
+        let key = anchor.thing_key(batch.group(), place.position, entry);
+        batch.put(&key, &OfThingRow(entry.fingerprint));
     }
-    batch.put(&key, row);
+    anchor.put_notable(place, row, batch)
 }
 
 /// Gives a stored interaction these rows, or none. Returns the things whose messages have changed.
 pub(super) fn replace(
-    at: Place,
+    at @ (anchor, id): Place,
     interaction: &Interaction,
     new: Option<&(Shelf, NotableRow)>,
     batch: &mut Batch<'_>,
 ) -> Result<Vec<IdentifierId>, Error> {
     let mut changed = Vec::new();
     for shelf in Shelf::ALL {
-        let key = notable_key(at, interaction, shelf);
-        let Some(old) = batch.get::<NotableRow>(&key)? else { continue };
+        let place = on_shelf(id, interaction, shelf);
+        let Some(old) = anchor.notable_at(place, batch)? else { continue };
         if new.is_some_and(|(own, row)| *own == shelf && *row == old) {
             return Ok(changed);
         }
         for entry in &old.things {
-            if let Some(of_thing) = key.of_thing(batch.group(), entry) {
-                batch.delete(&of_thing);
-            }
+            batch.delete(&anchor.thing_key(batch.group(), place.position, entry));
             changed.push(entry.thing());
         }
-        batch.delete(&key);
+        anchor.delete_notable(place, batch)?;
     }
     if let Some(new) = new {
-        put(at, interaction, new, batch);
+        put(at, interaction, new, batch)?;
         changed.extend(new.1.things.iter().map(ThingEntry::thing));
     }
     Ok(changed)
 }
 
-/// The key of an interaction on a shelf.
-fn notable_key((workspace, anchor, row): Place, interaction: &Interaction, shelf: Shelf) -> Key {
-    let (public, time) = (interaction.trust != Trust::Server, interaction.time);
-    Key::Notable { slot: Slot::of(&anchor), workspace, anchor, public, shelf, time, row }
+/// The place of an interaction on a shelf.
+fn on_shelf(id: InteractionId, interaction: &Interaction, shelf: Shelf) -> Shelved {
+    Shelved { public: interaction.trust != Trust::Server, shelf, position: (interaction.time, id) }
 }

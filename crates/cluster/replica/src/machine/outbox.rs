@@ -5,8 +5,8 @@ use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
 use acquaint_identity::Evidence;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedPosition, OutboxRow};
-use acquaint_storage::{Batch, Error, Key};
+use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedPosition, OutboxRecord, OutboxRow};
+use acquaint_storage::{Batch, Error};
 
 /// Outbox rows with their positions, in order.
 pub(super) type OutboxRows = Vec<(FeedPosition, OutboxRow)>;
@@ -67,10 +67,8 @@ impl Output {
         feed: &FeedWriter,
         batch: &mut Batch<'_>,
     ) -> Result<OutboxRows, Error> {
-        for (FeedPosition { index, seq }, row) in &self.rows {
-            batch.put(&Key::Outbox { group: self.at.group, index: *index, seq: *seq }, row);
-        }
+        let rows = OutboxRecord::write_all(self.rows, batch);
         feed.put_caused(self.at.index, self.changes, batch)?;
-        Ok(self.rows)
+        Ok(rows)
     }
 }

@@ -4,9 +4,10 @@
 //! was lost. A page is bounded, and returns the position of the next one. New evidence is delivered
 //! as usual.
 
+use acquaint_profile::StrandId;
 use acquaint_storage::command::{AnchorsOutcome, REEMIT_STRANDS_MAX, ReemitStrands, StrandPlace};
 use acquaint_storage::row::StrandRow;
-use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot};
+use acquaint_storage::{Anchor, Batch, Error, KeyRange, Slot};
 
 use super::outbox::Output;
 
@@ -17,14 +18,12 @@ pub(super) fn reemit(
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let (mut strands, mut outbox, mut last) = (0_usize, None, None);
-    for (key, strand) in page(&command, batch)? {
-        for evidence in strand.sources.into_values() {
+    for (anchor, strand, row) in page(&command, batch)? {
+        for evidence in row.sources.into_values() {
             outbox = Some(output.emit(command.workspace, evidence));
         }
         strands += 1;
-        if let Key::Strand { anchor, strand, .. } = key {
-            last = Some(StrandPlace { anchor, strand });
-        }
+        last = Some(StrandPlace { anchor: anchor.id, strand });
     }
     Ok(AnchorsOutcome::Reemitted {
         strands: u32::try_from(strands).unwrap_or(u32::MAX),
@@ -34,22 +33,18 @@ pub(super) fn reemit(
 }
 
 /// The strands of the page.
-fn page(command: &ReemitStrands, batch: &Batch<'_>) -> Result<Vec<(Key, StrandRow)>, Error> {
-    let after = command.after.map(|place| Key::Strand {
-        slot: Slot::of(&place.anchor),
-        workspace: command.workspace,
-        anchor: place.anchor,
-        strand: place.strand,
-    });
-    let first = command.after.map_or(command.first, |place| Slot::of(&place.anchor));
+fn page(
+    command: &ReemitStrands,
+    batch: &Batch<'_>,
+) -> Result<Vec<(Anchor, StrandId, StrandRow)>, Error> {
+    let mut after =
+        command.after.map(|place| (Anchor::new(command.workspace, place.anchor), place.strand));
+    let first = after.map_or(command.first, |(anchor, _)| anchor.slot());
     let mut strands = Vec::new();
     for slot in (first.number()..=command.last.number()).filter_map(Slot::new) {
-        let mut range = KeyRange::workspace_strands(slot, command.workspace);
-        if let Some(after) = &after {
-            range = range.after(after);
-        }
+        let heads = KeyRange::heads(slot, command.workspace);
         let left = REEMIT_STRANDS_MAX - strands.len();
-        strands.extend(batch.scan(&range, Order::Ascending, left)?);
+        strands.extend(Anchor::strands_in(heads, after.take(), left, batch)?);
         if strands.len() == REEMIT_STRANDS_MAX {
             break;
         }

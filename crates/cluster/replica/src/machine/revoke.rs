@@ -15,11 +15,10 @@
 use acquaint_storage::command::{
     AnchorsOutcome, NotRevoked, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, RevokeMessage,
 };
-use acquaint_storage::row::{InteractionRow, SeenRow, StrandRow};
-use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot};
+use acquaint_storage::row::{InteractionRow, StrandRow};
+use acquaint_storage::{Anchor, Batch, Error, Key, Order, Read, Span};
 
 use super::outbox::Output;
-use super::seen::{MessageAt, Seen};
 
 /// Applies the command.
 pub(super) fn revoke(
@@ -27,16 +26,11 @@ pub(super) fn revoke(
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let Some((key, mut row)) = find(command, batch)? else {
+    let anchor = Anchor::new(command.workspace, command.anchor);
+    let Some((key, mut row)) = find(anchor, command, batch)? else {
         return Ok(AnchorsOutcome::NotRevoked(NotRevoked::Unknown));
     };
-    let strand_key = Key::Strand {
-        slot: Slot::of(&command.anchor),
-        workspace: command.workspace,
-        anchor: command.anchor,
-        strand: command.strand,
-    };
-    let mut strand: StrandRow = batch.get(&strand_key)?.unwrap_or_default();
+    let mut strand = anchor.strand(command.strand, batch)?.unwrap_or_default();
     let was_revoked = !row.revoked_by.is_empty();
     let changed = match command.revoked {
         true => row.revoked_by.insert(command.fact),
@@ -47,16 +41,20 @@ pub(super) fn revoke(
     }
     let is_revoked = !row.revoked_by.is_empty();
     if changed && is_revoked != was_revoked {
-        let Some(interaction_keys) = interaction_keys(command, batch)? else {
+        let limit = REVOKE_INTERACTIONS_MAX + 1;
+        let all =
+            anchor.positions(Some(command.strand), Span::ALL, Order::Ascending, limit, batch)?;
+        if all.len() > REVOKE_INTERACTIONS_MAX {
             return Ok(AnchorsOutcome::NotRevoked(NotRevoked::TooManyInteractions));
-        };
+        }
+        let interaction_keys = Vec::from_iter(all.into_iter().map(|at| anchor.interaction_key(at)));
         batch.put(&key, &row);
         derive(&mut strand, &row.interaction.source, &interaction_keys, batch)?;
         if let Some(evidence) = strand.sources.get(&row.interaction.source) {
             let position = output.emit(command.workspace, evidence.clone());
             strand.last_outbox = strand.last_outbox.max(Some(position));
         }
-        batch.put(&strand_key, &strand);
+        anchor.put_strand(command.strand, strand.clone(), batch)?;
     } else if changed {
         batch.put(&key, &row);
     }
@@ -65,43 +63,15 @@ pub(super) fn revoke(
 
 /// The interaction of the message, with its key.
 fn find(
+    anchor: Anchor,
     command: &RevokeMessage,
     batch: &Batch<'_>,
 ) -> Result<Option<(Key, InteractionRow)>, Error> {
-    let at = MessageAt {
-        workspace: command.workspace,
-        anchor: command.anchor,
-        message: command.message,
-    };
-    let Seen::Duplicate(SeenRow { time, row, .. }) = at.seen(command.strand, batch)? else {
+    let Some(mark) = anchor.mark_in(command.message, command.strand, batch)? else {
         return Ok(None);
     };
-    let key = Key::Interaction {
-        slot: Slot::of(&command.anchor),
-        workspace: command.workspace,
-        anchor: command.anchor,
-        time,
-        row,
-    };
+    let key = anchor.interaction_key((mark.time, mark.row));
     Ok(batch.get(&key)?.map(|row| (key, row)))
-}
-
-/// The keys of the strand's interactions. None if there are too many.
-fn interaction_keys(command: &RevokeMessage, batch: &Batch<'_>) -> Result<Option<Vec<Key>>, Error> {
-    let (workspace, anchor) = (command.workspace, command.anchor);
-    let range =
-        KeyRange::strand_interactions_between(workspace, &anchor, &command.strand, None, None);
-    let found = batch.scan_bytes(&range, Order::Ascending, REVOKE_INTERACTIONS_MAX + 1)?;
-    if found.len() > REVOKE_INTERACTIONS_MAX {
-        return Ok(None);
-    }
-    let mut interaction_keys = Vec::with_capacity(found.len());
-    for (key, _) in found {
-        if let Key::StrandInteraction { slot, time, row, .. } = Key::decode(&key)? {
-            interaction_keys.push(Key::Interaction { slot, workspace, anchor, time, row });
-        }
-    }
-    Ok(Some(interaction_keys))
 }
 
 /// Sums up the contributions of the messages of one source that are not revoked.

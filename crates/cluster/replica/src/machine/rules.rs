@@ -16,13 +16,13 @@ use std::collections::BTreeSet;
 use acquaint_consensus::At;
 use acquaint_identity::{
     BuildCursor, BuildingEpoch, Cause, EpochBuild, EpochsRow, ProfileChange, ProfileRow, Reader,
-    Resolver, RetiringEpoch, RowKey, RowPrefix, RowValue, RulesRow, Stage,
+    Resolver, RetiringEpoch, RowKey, RowPrefix, RowValue, RulesRow, Stage, Vertex,
 };
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{IdentityOutcome, RulesRefusal};
 use acquaint_storage::row::IdentityRow;
 use acquaint_storage::{
-    Batch, Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, RowBytes, codec,
+    Batch, Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, codec,
 };
 
 use super::writing::Writing;
@@ -30,8 +30,8 @@ use crate::serving_rules::{Epochs, FIRST_EPOCH, ServingRules, rules_key};
 
 /// Epochs whose rules are kept for a rollback.
 const RULES_KEPT_MAX: u32 = 64;
-/// Rows of an old epoch that one step deletes.
-const LEAVING_ROWS_MAX: usize = 1_024;
+/// Records of an old epoch that one step deletes.
+const LEAVING_ROWS_MAX: usize = 512;
 /// Vertices of old profiles that one step looks up in the new partition.
 const LEAVING_NODES_MAX: usize = 8_192;
 /// Pending rows that a switch searches for unfinished work on sources.
@@ -147,7 +147,7 @@ pub(super) fn advance(
     if let Some((next, cursor)) = serving_rules.building() {
         let rules = known.rules(batch, next)?;
         let advance = EpochBuild::new(&Graph::new(&*batch, next), &rules, cursor).advance()?;
-        next.write(advance.effects.writes, batch);
+        next.write(advance.effects.vertices, advance.effects.writes, batch);
         if cursor != advance.cursor {
             epochs.building = Some(BuildingEpoch { epoch: next.epoch, cursor: advance.cursor });
             put_epochs(partition, epochs, batch);
@@ -169,51 +169,27 @@ fn remove(
     batch: &mut Batch<'_>,
 ) -> Result<bool, Error> {
     let PartitionId { group, workspace, .. } = serving_rules.partition;
-    let old = PartitionId { group, workspace, epoch: leaving.epoch };
-    let (rows, is_more) = next_leaving(batch, old, LEAVING_ROWS_MAX)?;
+    let old = KeyRange::identity_epoch(group, workspace, leaving.epoch);
+    let rows = batch.scan_bytes(&old, Order::Ascending, LEAVING_ROWS_MAX)?;
+    let is_more = rows.len() == LEAVING_ROWS_MAX;
     let mut asked = 0;
     for (key, value) in rows {
         if asked >= LEAVING_NODES_MAX {
             return Ok(false);
         }
         let key = Key::decode(&key)?;
-        if let Key::Identity { row: RowKey::Profile { .. }, .. } = key
+        if let Key::Vertex { .. } = key
             && leaving.served
-            && let IdentityRow(RowValue::Profile(profile)) = codec::decode(&value)?
+            && let Some(profile) = codec::decode::<Vertex>(&value)?.profile()
         {
             asked += profile.vertices.len();
-            if let Some(change) = moved(serving_rules, &profile, batch)? {
+            if let Some(change) = moved(serving_rules, profile, batch)? {
                 writing.change(workspace, change);
             }
         }
         batch.delete(&key);
     }
     Ok(!is_more)
-}
-
-/// Up to `limit` rows of an old epoch that are deleted next, and whether it may have more. The rows
-/// of each vertex go together, since they share a pack, and all others follow.
-fn next_leaving(
-    rows: &impl Read,
-    old: PartitionId,
-    limit: usize,
-) -> Result<(Vec<RowBytes>, bool), Error> {
-    let (PartitionId { group, workspace, epoch }, mut next) = (old, Vec::new());
-    // A vertex has about eight rows.
-    let vertices = limit.div_ceil(8);
-    for (key, _) in Graph::new(rows, old).scan(&RowPrefix::Vertices, None, vertices)? {
-        let RowKey::Vertex { vertex } = key else { continue };
-        for range in KeyRange::of_vertex(group, workspace, epoch, vertex) {
-            next.extend(rows.scan_bytes(&range, Order::Ascending, limit - next.len())?);
-        }
-    }
-    if !next.is_empty() {
-        return Ok((next, true));
-    }
-    let range = KeyRange::identity_epoch(group, workspace, epoch);
-    let next = rows.scan_bytes(&range, Order::Ascending, limit)?;
-    let is_more = next.len() == limit;
-    Ok((next, is_more))
 }
 
 /// The change of a profile's id between two epochs. None if the profile kept its id and is whole.
@@ -254,8 +230,8 @@ pub(crate) fn left<R: Read>(
     }
     if let Some(RetiringEpoch { epoch, .. }) = epochs.retiring {
         // The first row of an old epoch. It changes with each step that deletes rows.
-        let old = PartitionId { group, workspace, epoch };
-        for (key, _) in next_leaving(rows, old, 1)?.0 {
+        let old = KeyRange::identity_epoch(group, workspace, epoch);
+        for key in rows.scan_keys(&old, Order::Ascending, 1)? {
             left.push((Key::decode(&key)?, RowValue::Mark));
         }
     }

@@ -6,15 +6,14 @@
 //! - Only retention and the undo of an import delete rows, so deduplication lasts at least as long
 //!   as the interaction.
 
-use acquaint_profile::{Flags, IdentifierId, StrandId, WorkspaceId};
+use acquaint_profile::{Flags, StrandId};
 use acquaint_storage::row::{InteractionRow, SeenRow};
-use acquaint_storage::{Batch, Error, Key, KeyRange, MessageHash, Order, Read, Slot};
+use acquaint_storage::{Anchor, Batch, Error, MessageHash, Read};
 
 /// A message id at an anchor.
 #[derive(Clone, Copy)]
 pub(super) struct MessageAt {
-    pub(super) workspace: WorkspaceId,
-    pub(super) anchor: IdentifierId,
+    pub(super) anchor: Anchor,
     pub(super) message: MessageHash,
 }
 
@@ -29,26 +28,41 @@ pub(super) enum Seen {
 }
 
 impl MessageAt {
-    /// The key of the smallest strand of the id, or of the given one.
-    pub(super) fn key(&self, strand: Option<StrandId>) -> Key {
-        Key::Seen {
-            slot: Slot::of(&self.anchor),
-            workspace: self.workspace,
-            anchor: self.anchor,
-            message: self.message,
-            strand,
-        }
+    /// The mark of the smallest strand of the id, or that of the given one.
+    pub(super) fn get(
+        &self,
+        strand: Option<StrandId>,
+        rows: &impl Read,
+    ) -> Result<Option<SeenRow>, Error> {
+        self.anchor.mark((self.message, strand), rows)
+    }
+
+    pub(super) fn put(
+        &self,
+        strand: Option<StrandId>,
+        row: SeenRow,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        self.anchor.put_mark((self.message, strand), row, batch)
+    }
+
+    pub(super) fn delete(
+        &self,
+        strand: Option<StrandId>,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        self.anchor.delete_mark((self.message, strand), batch)
     }
 
     /// Whether the anchor has the message with these identifiers.
     pub(super) fn seen(&self, strand: StrandId, rows: &impl Read) -> Result<Seen, Error> {
-        let Some(first) = rows.get::<SeenRow>(&self.key(None))? else {
+        let Some(first) = self.get(None, rows)? else {
             return Ok(Seen::No);
         };
         if first.strand == strand {
             return Ok(Seen::Duplicate(first));
         }
-        Ok(match rows.get(&self.key(Some(strand)))? {
+        Ok(match self.get(Some(strand), rows)? {
             Some(row) => Seen::Duplicate(row),
             None => Seen::IdReused(first),
         })
@@ -56,24 +70,24 @@ impl MessageAt {
 
     /// Deletes the mark of one strand. The others of its id become as they would be without it.
     pub(super) fn forget(&self, strand: StrandId, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let Some(first) = batch.get::<SeenRow>(&self.key(None))? else { return Ok(()) };
-        batch.delete(&self.key((first.strand != strand).then_some(strand)));
+        let Some(first) = self.get(None, batch)? else { return Ok(()) };
+        self.delete((first.strand != strand).then_some(strand), batch)?;
         if !first.reused {
             return Ok(());
         }
-        let all = KeyRange::seen(self.workspace, &self.anchor, self.message);
-        let mut rest = batch.scan::<SeenRow>(&all, Order::Ascending, 2)?.into_iter();
-        let Some((key, smallest)) = rest.next() else { return Ok(()) };
+        let mut rest = self.anchor.marks(self.message, 2, batch)?.into_iter();
+        let Some(smallest) = rest.next() else { return Ok(()) };
         let reused = rest.next().is_some();
-        batch.delete(&key);
-        batch.put(&self.key(None), &SeenRow { reused, ..smallest });
+        if first.strand == strand {
+            self.delete(Some(smallest.strand), batch)?;
+        }
+        self.put(None, SeenRow { reused, ..smallest }, batch)?;
         if reused { Ok(()) } else { self.clear_flag(smallest, batch) }
     }
 
     /// Notes in an interaction that no other one has its id.
     fn clear_flag(&self, mark: SeenRow, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let (Self { workspace, anchor, .. }, SeenRow { time, row, .. }) = (*self, mark);
-        let key = Key::Interaction { slot: Slot::of(&anchor), workspace, anchor, time, row };
+        let key = self.anchor.interaction_key((mark.time, mark.row));
         if let Some(mut row) = batch.get::<InteractionRow>(&key)? {
             row.interaction.flags.set(Flags::ID_REUSED, false);
             batch.put(&key, &row);

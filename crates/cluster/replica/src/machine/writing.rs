@@ -75,14 +75,14 @@ impl Writing {
 
     pub(super) fn write(&mut self, decided: Decided, batch: &mut Batch<'_>) {
         let (partition, effects) = decided.serving;
-        partition.write(effects.writes, batch);
+        partition.write(effects.vertices, effects.writes, batch);
         if !effects.changes.is_empty() || !effects.members.is_empty() {
             let changed = self.changed.entry(partition.workspace).or_default();
             changed.changes.extend(effects.changes.into_iter().map(|one| (one, self.causes)));
             changed.members.extend(effects.members.into_iter().map(|id| (id, self.causes)));
         }
         if let Some((partition, effects)) = decided.building {
-            partition.write(effects.writes, batch);
+            partition.write(effects.vertices, effects.writes, batch);
         }
     }
 

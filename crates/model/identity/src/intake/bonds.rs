@@ -119,13 +119,13 @@ fn replace_bond<E>(
     }
     let recurs = i32::from(link.recurs()) - i32::from(was.2);
     if link.references == 0 {
-        graph.delete(back);
-        graph.delete(key);
+        graph.delete(back)?;
+        graph.delete(key)?;
     } else {
         if before == 0 || recurs != 0 {
-            graph.put(back, if link.recurs() { RowValue::Recurring } else { RowValue::Mark });
+            graph.put(back, if link.recurs() { RowValue::Recurring } else { RowValue::Mark })?;
         }
-        graph.put(key, link);
+        graph.put(key, link)?;
     }
     if appeared != 0 || recurs != 0 {
         let by = NeighbourChange { bonds, appeared, recurs };

@@ -100,7 +100,7 @@ fn replace_counts<E>(
     (old, new): (Counted<'_>, Counted<'_>),
     work: &mut Worklist,
 ) -> Result<(), E> {
-    index_evidence(graph, any, vertices, old, new);
+    index_evidence(graph, any, vertices, old, new)?;
     replace_bonds(graph, vertices, old, new, work)?;
     sessions::count(graph, vertices, (old, new), work)?;
     let rules = graph.rules;
@@ -188,7 +188,7 @@ fn index_evidence<E>(
     vertices: &[End],
     old: Counted<'_>,
     new: Counted<'_>,
-) {
+) -> Result<(), E> {
     for (at, (vertex, _)) in vertices.iter().enumerate() {
         let describes = |(_, authority): (&Evidence, &Authority)| authority.describes(at);
         let (was, is) = (old.map(describes), new.map(describes));
@@ -197,11 +197,12 @@ fn index_evidence<E>(
         }
         let key = evidence.index_key(*vertex);
         match is {
-            Some(true) => graph.put(key, RowValue::Mark),
-            Some(false) => graph.put(key, RowValue::Claimed),
-            None => graph.delete(key),
+            Some(true) => graph.put(key, RowValue::Mark)?,
+            Some(false) => graph.put(key, RowValue::Claimed)?,
+            None => graph.delete(key)?,
         }
     }
+    Ok(())
 }
 
 fn replace_traits<E>(
@@ -250,9 +251,9 @@ fn replace_trait<E>(
         vertex.traits = vertex.traits.saturating_add_signed(i32::from(has) - i32::from(had));
     }
     if has {
-        graph.put(key, row);
+        graph.put(key, row)?;
     } else {
-        graph.delete(key);
+        graph.delete(key)?;
     }
     if other_days {
         invalidate::traits_changed(graph, vertex, had != has, work)?;

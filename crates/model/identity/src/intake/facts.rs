@@ -69,7 +69,7 @@ pub(crate) fn include<E>(
     work: &mut Worklist,
 ) -> Result<(), E> {
     let row = FactRow { fact: fact.clone(), undone: None };
-    graph.put(RowKey::Fact { fact: fact.id }, row);
+    graph.put(RowKey::Fact { fact: fact.id }, row)?;
     for (end, vertex) in ends(graph, fact) {
         add_reference(graph, end, false, work)?;
         count_fact(graph, vertex, fact, true, work)?;
@@ -110,7 +110,7 @@ pub(crate) fn withdraw<E>(
     }
     count_without_ends(graph, &row.fact, false, work)?;
     let row = FactRow { undone: Some(undo.clone()), ..Arc::unwrap_or_clone(row) };
-    graph.put(RowKey::Fact { fact: id }, row);
+    graph.put(RowKey::Fact { fact: id }, row)?;
     Ok(Ok(()))
 }
 
@@ -230,9 +230,9 @@ fn set_revoked<E>(
         row.facts.remove(&fact);
     }
     if row.facts.is_empty() {
-        graph.delete(key);
+        graph.delete(key)?;
     } else {
-        graph.put(key, row);
+        graph.put(key, row)?;
     }
     work.add(Stage::SOURCE, KeyId(source.id().0));
     Ok(())

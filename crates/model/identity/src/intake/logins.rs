@@ -38,9 +38,9 @@ pub(super) fn change_days<E>(
         }
     }
     if row.days.is_empty() {
-        graph.delete(RowKey::login(login));
+        graph.delete(RowKey::login(login))?;
     } else {
-        graph.put(RowKey::login(login), row);
+        graph.put(RowKey::login(login), row)?;
     }
     Ok(())
 }
@@ -86,7 +86,7 @@ fn update_mark<E>(graph: &mut Graph<'_, E>, login: KeyId) -> Result<(), E> {
     let shares_no_mailbox = shares_no_mailbox(graph, login)?;
     if row.shares_no_mailbox != shares_no_mailbox {
         let row = LoginRow { shares_no_mailbox, ..Arc::unwrap_or_clone(row) };
-        graph.put(RowKey::login(login), row);
+        graph.put(RowKey::login(login), row)?;
     }
     Ok(())
 }

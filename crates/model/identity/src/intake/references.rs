@@ -53,13 +53,13 @@ pub(crate) fn add_reference<E>(
     if is_new || was_anchor != (row.anchors > 0) {
         let (holders, of) = (vertex.holders.clone(), (key.vertex, vertex.rank));
         for (holder, scope) in &holders {
-            put_full_member(graph, *holder, of, (identifier.id, &row), scope);
+            put_full_member(graph, *holder, of, (identifier.id, &row), scope)?;
         }
     }
     if is_new {
         invalidate::identifiers_changed(graph, key.vertex, work)?;
     }
-    graph.put(RowKey::Identifier { id: identifier.id }, row);
+    graph.put(RowKey::Identifier { id: identifier.id }, row)?;
     sessions::counts_changed(graph, key.vertex, work)
 }
 
@@ -75,14 +75,14 @@ fn create_vertex<E>(
     let mut row = VertexRow::new(identifier, vertex, blocked_by_rule);
     let scope = if blocked_by_rule { Scope::Strands } else { Scope::All };
     row.holders = SortedMap::from([(vertex, scope)]);
-    graph.set_vertex(vertex, Some(row));
+    graph.set_vertex(vertex, Some(row))?;
     let profile = ProfileRow {
         canonical: identifier.id,
         vertices: BTreeSet::from([vertex]),
         stable: true,
         contested: 0,
     };
-    graph.put(RowKey::Profile { root: vertex }, profile);
+    graph.put(RowKey::Profile { root: vertex }, profile)?;
     invalidate::vertex_changed(graph, vertex, work)?;
     work.touch(vertex);
     safeguards::vertex_created(graph, vertex, work)
@@ -111,17 +111,17 @@ pub(crate) fn remove_reference<E>(
     let key = RowKey::Identifier { id: identifier.id };
     if row.references > 0 {
         for (holder, scope) in &holders {
-            put_full_member(graph, *holder, (row.vertex, rank), (identifier.id, &row), scope);
+            put_full_member(graph, *holder, (row.vertex, rank), (identifier.id, &row), scope)?;
         }
-        graph.put(key, row);
+        graph.put(key, row)?;
         return Ok(());
     }
     if is_last {
         remove_vertex(graph, row.vertex, work)?;
     }
-    graph.delete(key);
+    graph.delete(key)?;
     for holder in holders.keys() {
-        graph.delete(member_key(*holder, row.vertex, identifier.id, ALL_STRANDS));
+        graph.delete(member_key(*holder, row.vertex, identifier.id, ALL_STRANDS))?;
     }
     if is_last {
         return Ok(());
@@ -143,8 +143,8 @@ fn remove_vertex<E>(graph: &mut Graph<'_, E>, vertex: KeyId, work: &mut Worklist
     remove_candidates(graph, vertex)?;
     release_owned(graph, vertex, work)?;
     detach(graph, vertex, work)?;
-    graph.delete(RowKey::Profile { root: vertex });
-    graph.set_vertex(vertex, None);
+    graph.delete(RowKey::Profile { root: vertex })?;
+    graph.set_vertex(vertex, None)?;
     work.touch(vertex);
     for stage in [Stage::PEOPLE, Stage::SHARED_ASSETS, Stage::ALL_ASSETS, Stage::CO_OCCURRENCE] {
         work.remove(stage, vertex);

@@ -34,15 +34,15 @@ pub(crate) fn count<E>(
             row.facts.remove(&fact);
         }
         if row.facts.is_empty() {
-            graph.delete(RowKey::Safeguards { vertex });
+            graph.delete(RowKey::Safeguards { vertex })?;
         } else {
-            graph.put(RowKey::Safeguards { vertex }, row);
+            graph.put(RowKey::Safeguards { vertex }, row)?;
         }
         enqueue(graph, vertex, work)?;
     }
     match graph.safeguard_count()?.saturating_add_signed(if counts { 1 } else { -1 }) {
-        0 => graph.delete(RowKey::SafeguardCount),
-        count => graph.put(RowKey::SafeguardCount, RowValue::SafeguardCount(count)),
+        0 => graph.delete(RowKey::SafeguardCount)?,
+        count => graph.put(RowKey::SafeguardCount, RowValue::SafeguardCount(count))?,
     }
     Ok(())
 }

@@ -37,14 +37,14 @@ pub(crate) fn store<E>(
         (RowKey::Evidence { strand, source }, RowKey::SourceStrand { source, strand });
     match new {
         Some(new) => {
-            graph.put(row, new.clone());
+            graph.put(row, new.clone())?;
             if old.is_none() {
-                graph.put(by_source, new.source.clone());
+                graph.put(by_source, new.source.clone())?;
             }
         }
         None => {
-            graph.delete(row);
-            graph.delete(by_source);
+            graph.delete(row)?;
+            graph.delete(by_source)?;
         }
     }
     let is_settled = graph.pending_before()? == 0 && !work.contains(Stage::SOURCE, KeyId(source.0));

@@ -1,11 +1,12 @@
-//! Decisions of the resolver: rows to write, and profiles that changed. The caller writes them in
-//! one batch.
+//! Decisions of the resolver: records to write, and profiles that changed. The caller writes them
+//! in one batch.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{FactId, IdentifierId, RowKey, RowValue, StrandId};
+use crate::model::{FactId, IdentifierId, KeyId, RowKey, RowValue, StrandId, Vertex};
 
 /// The cause of a change of profiles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -42,8 +43,10 @@ pub struct ProfileChange {
 /// A decision of the resolver.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effects {
-    /// Rows to put, or to delete if there is no value: one entry per key, in an order that is the
-    /// same on all replicas.
+    /// The records of vertices to put, or to delete if there is no value. Each differs from the
+    /// stored one.
+    pub vertices: Vec<(KeyId, Option<Arc<Vertex>>)>,
+    /// The same for loose rows: one entry per key, in an order that is the same on all replicas.
     pub writes: Vec<(RowKey, Option<RowValue>)>,
     /// Profiles that changed, in order of their old ids.
     pub changes: Vec<ProfileChange>,

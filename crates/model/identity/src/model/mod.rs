@@ -24,6 +24,7 @@ mod stage;
 mod subgraph;
 mod tables;
 pub(crate) mod vendor_ids;
+mod vertex;
 mod view;
 
 pub use build_cursor::BuildCursor;
@@ -61,6 +62,8 @@ pub use tables::{
     IdentifierRow, LinkRow, LoginRow, MemberRow, PendingRow, ProfileRow, RetiringEpoch, RevokedRow,
     RowValue, RulesRow, TraitRow, VertexRow,
 };
+pub use vertex::Vertex;
+pub(crate) use vertex::{Row, Table, Tables};
 pub use view::{
     Candidate, EXTENT_ROWS_MAX, HubSide, IDENTIFIERS_SHOWN_MAX, Lookup, Member, MemberIdentifier,
     ProfileView, SHARERS_SHOWN_MAX, StrandPart,

@@ -1,4 +1,5 @@
-//! The keys of the tables of the identity graph. Storage maps a [`RowKey`] to bytes.
+//! The keys of the tables of the identity graph. A row is a part of a [`Vertex`](crate::Vertex), or
+//! loose. Storage maps the [`RowKey`] of a loose row to bytes.
 //!
 //! - Every part of a key has a fixed size. The derived order of keys is the order of their bytes,
 //!   if a key is written as the number of its table followed by its parts in big-endian order.
@@ -147,6 +148,8 @@ pub enum RowPrefix {
     ClaimsTowards(KeyId, Rank),
     /// The devices of one namespace in which mails to the vertex were opened, or the receivers.
     MailsTowards(KeyId, Rank),
+    /// The same for all namespaces.
+    Mails(KeyId),
 }
 
 const ZERO: [u8; 16] = [0; 16];
@@ -156,6 +159,36 @@ impl RowPrefix {
     #[must_use]
     pub fn is_input(&self) -> bool {
         self.first().is_input()
+    }
+
+    /// Whether its keys begin with different ids, so that it covers the whole table.
+    pub(crate) fn is_whole_table(&self) -> bool {
+        match self {
+            Self::Evidence
+            | Self::Vertices
+            | Self::Profiles
+            | Self::Facts
+            | Self::Pending
+            | Self::AllMembers
+            | Self::AllCandidates
+            | Self::Attributions => true,
+            Self::EvidenceOf(_)
+            | Self::SourceStrands(_)
+            | Self::VertexEvidence(_)
+            | Self::Links(_)
+            | Self::LinksTowards(..)
+            | Self::Traits(_)
+            | Self::Members(_)
+            | Self::MembersOf(..)
+            | Self::Candidates(_)
+            | Self::PendingOf(_)
+            | Self::CoOccurrences(_)
+            | Self::VertexEvidenceOf(..)
+            | Self::Claims(_)
+            | Self::ClaimsTowards(..)
+            | Self::MailsTowards(..)
+            | Self::Mails(_) => false,
+        }
     }
 
     /// The smallest possible key of the range.
@@ -179,6 +212,7 @@ impl RowPrefix {
             }
             Self::Claims(vertex) => RowKey::Claim { vertex, rank: Rank(0), neighbour: none },
             Self::ClaimsTowards(vertex, rank) => RowKey::Claim { vertex, rank, neighbour: none },
+            Self::Mails(vertex) => RowKey::Mail { vertex, rank: Rank(0), neighbour: none },
             Self::MailsTowards(vertex, rank) => RowKey::Mail { vertex, rank, neighbour: none },
             Self::Vertices => RowKey::Vertex { vertex: none },
             Self::Links(vertex) => link(vertex, Rank(0)),
@@ -220,6 +254,7 @@ impl RowPrefix {
             (Self::VertexEvidence(a), RowKey::VertexEvidence { vertex, .. })
             | (Self::Links(a), RowKey::Link { vertex, .. })
             | (Self::Claims(a), RowKey::Claim { vertex, .. })
+            | (Self::Mails(a), RowKey::Mail { vertex, .. })
             | (Self::Traits(a), RowKey::Trait { vertex, .. })
             | (Self::Candidates(a), RowKey::Candidate { vertex, .. })
             | (Self::CoOccurrences(a), RowKey::CoOccurrence { vertex, .. })

@@ -70,11 +70,11 @@ pub(crate) fn attribute<E>(
     if let (Some(rank), Some(identifier)) = (rank, graph.identifier(new.anchor)?) {
         for (holder, scope) in &new.holders {
             let key = member_key(*holder, new.anchor_vertex, new.anchor, strand);
-            graph.put(key, member_row(&identifier, rank, scope.clone()));
+            graph.put(key, member_row(&identifier, rank, scope.clone()))?;
             work.touch(*holder);
         }
     }
-    graph.put(RowKey::Attribution { strand }, new);
+    graph.put(RowKey::Attribution { strand }, new)?;
     Ok(())
 }
 
@@ -89,10 +89,10 @@ pub(crate) fn remove<E>(
         return Ok(());
     };
     for holder in old.holders.keys() {
-        graph.delete(member_key(*holder, old.anchor_vertex, old.anchor, strand));
+        graph.delete(member_key(*holder, old.anchor_vertex, old.anchor, strand))?;
         work.touch(*holder);
     }
-    graph.delete(RowKey::Attribution { strand });
+    graph.delete(RowKey::Attribution { strand })?;
     count_strands(graph, &old, -1)
 }
 

@@ -128,7 +128,7 @@ pub(crate) fn detach<E>(
     };
     let mut rest = profile.vertices.clone();
     rest.remove(&vertex);
-    graph.delete(RowKey::Profile { root });
+    graph.delete(RowKey::Profile { root })?;
     if let Some(row) = graph.vertex_mut(vertex)? {
         row.placement = Placement::Profile { root: vertex };
     }
@@ -214,7 +214,7 @@ pub(crate) fn write_profile<E>(
         if old.is_none_or(|old| old.canonical != canonical) {
             work.touch(root);
         }
-        graph.put(RowKey::Profile { root }, profile);
+        graph.put(RowKey::Profile { root }, profile)?;
     }
     Ok(Some(root))
 }
@@ -245,10 +245,10 @@ pub(crate) fn sync_member_rows<E>(
     if !left.is_empty() || !entered.is_empty() {
         for (id, identifier) in identifiers(graph, vertex, &row)? {
             for holder in &left {
-                graph.delete(member_key(**holder, vertex, id, ALL_STRANDS));
+                graph.delete(member_key(**holder, vertex, id, ALL_STRANDS))?;
             }
             for (holder, scope) in &entered {
-                put_full_member(graph, **holder, (vertex, row.rank), (id, &identifier), scope);
+                put_full_member(graph, **holder, (vertex, row.rank), (id, &identifier), scope)?;
             }
         }
     }
@@ -281,8 +281,8 @@ fn keep_own_profile<E>(graph: &mut Graph<'_, E>, vertex: KeyId, row: &VertexRow)
     };
     if graph.profile(vertex)?.as_deref() != alone.as_ref() {
         match alone {
-            Some(profile) => graph.put(RowKey::Profile { root: vertex }, profile),
-            None => graph.delete(RowKey::Profile { root: vertex }),
+            Some(profile) => graph.put(RowKey::Profile { root: vertex }, profile)?,
+            None => graph.delete(RowKey::Profile { root: vertex })?,
         }
     }
     Ok(())
@@ -347,10 +347,10 @@ pub(crate) fn put_full_member<E>(
     (vertex, rank): End,
     (id, identifier): (IdentifierId, &IdentifierRow),
     scope: &Scope,
-) {
+) -> Result<(), E> {
     let scope = if holder == vertex { Scope::All } else { scope.clone() };
     let key = member_key(holder, vertex, id, ALL_STRANDS);
-    graph.put(key, member_row(identifier, rank, scope));
+    graph.put(key, member_row(identifier, rank, scope))
 }
 
 pub(crate) fn member_key(

@@ -79,11 +79,11 @@ pub(crate) fn count_candidate<E>(
     let by = match reason {
         Some((reason, is_new)) => {
             let reason = reason.clone();
-            graph.put(key, CandidateRow { reason });
+            graph.put(key, CandidateRow { reason })?;
             i32::from(is_new)
         }
         None => {
-            graph.delete(key);
+            graph.delete(key)?;
             -1
         }
     };
@@ -101,7 +101,7 @@ pub(crate) fn count_candidate<E>(
     if let Some(profile) = graph.profile(root)? {
         let mut profile = Arc::unwrap_or_clone(profile);
         profile.contested = profile.contested.saturating_add_signed(by);
-        graph.put(RowKey::Profile { root }, profile);
+        graph.put(RowKey::Profile { root }, profile)?;
     }
     Ok(())
 }

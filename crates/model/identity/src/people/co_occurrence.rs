@@ -138,9 +138,9 @@ fn count<E>(
     for (vertex, other) in [(a, b), (b, a)] {
         let key = RowKey::CoOccurrence { vertex, other };
         if row.assets.is_empty() {
-            graph.delete(key);
+            graph.delete(key)?;
         } else {
-            graph.put(key, row.clone());
+            graph.put(key, row.clone())?;
         }
     }
     if (before == 0) != (after == 0) {

@@ -110,7 +110,7 @@ fn commit<E>(
         }
     }
     for root in region.core.difference(&roots) {
-        graph.delete(RowKey::Profile { root: *root });
+        graph.delete(RowKey::Profile { root: *root })?;
     }
     Ok(())
 }

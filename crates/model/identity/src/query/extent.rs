@@ -11,7 +11,7 @@
 //!   ranges. Otherwise a customer with a million browsers would cost a million rows with each
 //!   further one.
 
-use crate::model::{EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, RowKey, RowPrefix};
+use crate::model::{EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, RowKey, Table};
 use crate::query::lookup::gather;
 use crate::store::graph::Graph;
 
@@ -19,10 +19,10 @@ use crate::store::graph::Graph;
 /// profiles that have other members than before, or too many to compare them.
 pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, E> {
     let mut holders: Vec<KeyId> = graph.rescoped().iter().copied().collect();
-    holders.extend(graph.written_ids(&RowPrefix::AllMembers));
+    holders.extend(graph.written_under(Table::Members));
     holders.sort_unstable();
     holders.dedup();
-    let mut roots: Vec<KeyId> = graph.written_ids(&RowPrefix::Profiles).collect();
+    let mut roots = graph.written_under(Table::Profile);
     for holder in holders {
         roots.push(match graph.vertex(holder)?.map(|row| &row.placement) {
             Some(Placement::Profile { root }) => *root,
@@ -42,8 +42,8 @@ pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, 
         }
         if !is_same {
             match extent {
-                Some(extent) => graph.put(RowKey::Extent { root }, extent),
-                None => graph.delete(RowKey::Extent { root }),
+                Some(extent) => graph.put(RowKey::Extent { root }, extent)?,
+                None => graph.delete(RowKey::Extent { root })?,
             }
         }
     }

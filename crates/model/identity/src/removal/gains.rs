@@ -37,11 +37,11 @@ impl<'a, E> Comparison<'a, E> {
     /// The safeguards of the earliest stage in which one of these vertices or strands is a gain.
     pub(super) fn needed(
         mut self,
-        vertices: &[[u8; 16]],
+        vertices: &[KeyId],
         strands: &[[u8; 16]],
         is_erasure: bool,
     ) -> Result<Vec<Safeguard>, E> {
-        for vertex in vertices.iter().copied().map(KeyId) {
+        for &vertex in vertices {
             let (old, new) =
                 (self.before.shared_vertex(vertex)?, self.after.shared_vertex(vertex)?);
             let (Some(old), Some(new)) = (old, new) else { continue };

@@ -18,9 +18,7 @@ use std::sync::Arc;
 use self::gains::Comparison;
 use crate::drain::finish;
 use crate::intake::sources;
-use crate::model::{
-    Cause, Effects, Evidence, FactId, KeyId, Reader, RowKey, RowPrefix, Rules, Safeguard, Undo,
-};
+use crate::model::{Cause, Effects, Evidence, FactId, Reader, RowKey, Rules, Safeguard, Undo};
 use crate::resolver::Resolver;
 use crate::store::draft::Draft;
 use crate::store::graph::Graph;
@@ -72,19 +70,15 @@ impl Removal {
         for _ in 0..STEPS_MAX {
             if before.get(&RowKey::PendingCount)?.is_some() {
                 let effects = Resolver::new(&before, rules).step()?;
-                before.apply(effects.writes);
+                before.apply(effects);
             }
         }
         let (mut after, mut stated) = (Draft::over(&before), Vec::new());
         self.apply(&mut after, rules)?;
         for _ in 0..ROUNDS_MAX {
             let comparison = Comparison::new(Graph::new(&before, rules), Graph::new(&after, rules));
-            let (vertices, strands) = (RowPrefix::Vertices, RowPrefix::Attributions);
-            let needed = comparison.needed(
-                &after.written(&vertices),
-                &after.written(&strands),
-                self.is_erasure,
-            )?;
+            let (vertices, strands) = (after.written_vertices(), after.written_strands());
+            let needed = comparison.needed(&vertices, &strands, self.is_erasure)?;
             if needed.is_empty() {
                 break;
             }
@@ -92,13 +86,13 @@ impl Removal {
                 let fact = safeguard.clone().into_fact(at_ms);
                 let effects = Resolver::new(&after, rules).fact(&fact)?;
                 if let Ok(effects) = effects {
-                    after.apply(effects.writes);
+                    after.apply(effects);
                     stated.push(safeguard);
                 }
             }
         }
         let (graph, mut obsolete) = (Graph::new(&before, rules), BTreeSet::new());
-        for vertex in after.written(&RowPrefix::Vertices).into_iter().map(KeyId) {
+        for vertex in after.written_vertices() {
             if after.get(&RowKey::Vertex { vertex })?.is_none() {
                 obsolete.extend(graph.safeguards(vertex)?.facts.keys());
             }
@@ -108,11 +102,11 @@ impl Removal {
 
     fn apply<E>(&self, rows: &mut Draft<'_, E>, rules: &Rules) -> Result<(), E> {
         let effects = self.change_evidence(Graph::new(rows, rules))?;
-        rows.apply(effects.writes);
+        rows.apply(effects);
         let undo = Undo { author: String::new(), reason: String::new(), at_ms: 0 };
         for fact in &self.facts {
             let effects = Resolver::new(rows, rules).undo(*fact, &undo)?;
-            rows.apply(effects.unwrap_or_default().writes);
+            rows.apply(effects.unwrap_or_default());
         }
         Ok(())
     }

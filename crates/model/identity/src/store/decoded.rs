@@ -1,13 +1,14 @@
-//! The stored rows that a command has read, so that its tasks do not decode them again.
+//! The loose rows that a command has read, so that its tasks do not decode them again.
 //!
 //! It only stands between a graph and its reader. The budget of a command counts reads as before.
 
 use std::cell::RefCell;
+use std::sync::Arc;
 
-use crate::model::{Reader, RowKey, RowPrefix, RowValue};
-use crate::store::rows::{IdMap, Rows, is_whole_table};
+use crate::model::{KeyId, Reader, RowKey, RowPrefix, RowValue, Vertex};
+use crate::store::rows::{IdMap, Rows};
 
-/// A reader that asks another one once for each row.
+/// A reader that asks another one once for each loose row. The graph itself keeps the vertices.
 pub(crate) struct Decoded<'a, E> {
     stored: &'a dyn Reader<Error = E>,
     rows: RefCell<Rows<Option<RowValue>>>,
@@ -38,25 +39,37 @@ impl<'a, E> Decoded<'a, E> {
 impl<E> Reader for Decoded<'_, E> {
     type Error = E;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, E> {
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, E> {
+        self.stored.vertex(vertex)
+    }
+
+    fn vertices(&self, vertices: &[KeyId]) -> Result<Vec<Option<Arc<Vertex>>>, E> {
+        self.stored.vertices(vertices)
+    }
+
+    fn vertices_from(&self, first: KeyId, limit: usize) -> Result<Vec<(KeyId, Arc<Vertex>)>, E> {
+        self.stored.vertices_from(first, limit)
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, E> {
         if let Some(known) = self.rows.borrow().get(key) {
             return Ok(known.clone());
         }
-        let value = self.stored.get(key)?;
+        let value = self.stored.loose_row(key)?;
         self.rows.borrow_mut().insert(*key, value.clone());
         Ok(value)
     }
 
     /// A command begins with such reads, so none of the rows is known yet.
-    fn multi_get(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, E> {
-        let (values, mut rows) = (self.stored.multi_get(keys)?, self.rows.borrow_mut());
+    fn loose_rows(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, E> {
+        let (values, mut rows) = (self.stored.loose_rows(keys)?, self.rows.borrow_mut());
         for (key, value) in keys.iter().zip(&values).filter(|(_, value)| value.is_some()) {
             rows.insert(*key, value.clone());
         }
         Ok(values)
     }
 
-    fn scan(
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
@@ -67,10 +80,9 @@ impl<E> Reader for Decoded<'_, E> {
             let present = |(key, value): (&RowKey, &Option<RowValue>)| Some((*key, value.clone()?));
             return Ok(rows.range(prefix, after).filter_map(present).take(limit).collect());
         }
-        let known = |key: &RowKey| self.rows.borrow().get(key)?.clone();
-        let found = self.stored.scan_with(prefix, after, limit, &known)?;
+        let found = self.stored.loose_range(prefix, after, limit)?;
         // The pages of a long range are read once anyway.
-        if after.is_none() && !is_whole_table(prefix) {
+        if after.is_none() && !prefix.is_whole_table() {
             let mut rows = self.rows.borrow_mut();
             for (key, value) in &found {
                 rows.insert(*key, Some(value.clone()));

@@ -1,4 +1,4 @@
-//! Rows in memory, by the id that their key begins with.
+//! Loose rows in memory, by the id that their key begins with.
 //!
 //! ```text
 //! key ─► table ─► group of its first id ─► the rows with this id, in order of key
@@ -204,35 +204,6 @@ fn table_and_id(key: &RowKey) -> (usize, [u8; 16]) {
 
 const TABLES: usize = 23;
 
-/// Whether the keys of a range begin with different ids, so that it covers the whole table.
-pub(super) fn is_whole_table(prefix: &RowPrefix) -> bool {
-    match prefix {
-        RowPrefix::Evidence
-        | RowPrefix::Vertices
-        | RowPrefix::Profiles
-        | RowPrefix::Facts
-        | RowPrefix::Pending
-        | RowPrefix::AllMembers
-        | RowPrefix::AllCandidates
-        | RowPrefix::Attributions => true,
-        RowPrefix::EvidenceOf(_)
-        | RowPrefix::SourceStrands(_)
-        | RowPrefix::VertexEvidence(_)
-        | RowPrefix::Links(_)
-        | RowPrefix::LinksTowards(..)
-        | RowPrefix::Traits(_)
-        | RowPrefix::Members(_)
-        | RowPrefix::MembersOf(..)
-        | RowPrefix::Candidates(_)
-        | RowPrefix::PendingOf(_)
-        | RowPrefix::CoOccurrences(_)
-        | RowPrefix::VertexEvidenceOf(..)
-        | RowPrefix::Claims(_)
-        | RowPrefix::ClaimsTowards(..)
-        | RowPrefix::MailsTowards(..) => false,
-    }
-}
-
 /// The rows of one table.
 #[derive(Clone, Debug)]
 struct Table<V> {
@@ -321,7 +292,7 @@ impl<V> Rows<V> {
         };
         let (table, id) = table_and_id(&key);
         let table = &self.tables[table];
-        let (one, all) = match is_whole_table(prefix) {
+        let (one, all) = match prefix.is_whole_table() {
             true => (None, Some(table.from(id))),
             false => (table.groups.get(&id), None),
         };
@@ -342,11 +313,11 @@ impl<V> Rows<V> {
         groups.flat_map(|group| group.range(Bound::Unbounded))
     }
 
-    /// All rows in order of insertion, in a vector with room for more.
-    pub(crate) fn into_rows(self, more: usize) -> Vec<(RowKey, V)> {
+    /// All rows in order of insertion.
+    pub(crate) fn into_rows(self) -> Vec<(RowKey, V)> {
         let groups = self.tables.iter().flat_map(|table| table.groups.values());
         let count: usize = groups.map(Group::len).sum();
-        let mut rows = Vec::with_capacity(count + more);
+        let mut rows = Vec::with_capacity(count);
         for table in self.tables {
             for group in table.groups.into_values() {
                 group.move_to(&mut rows);

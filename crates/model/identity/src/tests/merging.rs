@@ -94,8 +94,8 @@ fn a_day_on_a_stable_profile_only_writes_its_rows() {
     let mut more = seen("u1 e1 a1", &[1, 2]);
     more.days.insert(Day(3));
     let effects = world.observe(&[more]);
-    // The evidence, its three links, and the days of the login.
-    assert_eq!(effects.writes.len(), 5);
+    // The evidence, the login for its days, and the two others for the days of the three links.
+    assert_eq!((effects.writes.len(), effects.vertices.len()), (1, 3));
     assert!(effects.changes.is_empty());
 }
 
@@ -174,7 +174,8 @@ fn pages_describe_a_customer_whom_servers_only_mention() {
 fn a_new_customer_deletes_no_row() {
     for strands in [&["u1 a1"][..], &["u1 e1 p1 d1 a1"], &["a1", "u1 a1", "u1 e1", "e1 p1"]] {
         let evidence: Vec<_> = strands.iter().map(|strand| seen(strand, &[1])).collect();
-        let writes = World::new(rules()).observe(&evidence).writes;
+        let crate::Effects { vertices, writes, .. } = World::new(rules()).observe(&evidence);
+        assert!(vertices.iter().all(|(_, record)| record.is_some()), "{strands:?}");
         let deleted: Vec<_> = writes.iter().filter(|(_, value)| value.is_none()).collect();
         assert!(deleted.is_empty(), "{strands:?}: {deleted:?}");
     }

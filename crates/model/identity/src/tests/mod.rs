@@ -1,8 +1,8 @@
 //! Properties of the resolver, in small graphs written as text and in random ones.
 //!
 //! Identifiers are written as `u1` (user id), `e1` (email), `s1` (social), `p1` (phone), `l1`
-//! (card), `d1` (device), `g1` (advertising id), `a1` (anonymous id) and `v1` (vendor id). `U1` is the
-//! anonymous id with the value of `u1`. The matching key ignores everything from a `+`.
+//! (card), `d1` (device), `g1` (advertising id), `a1` (anonymous id) and `v1` (vendor id). `U1` is
+//! the anonymous id with the value of `u1`. The matching key ignores everything from a `+`.
 
 mod cliffs;
 mod evidence;
@@ -19,6 +19,7 @@ mod preview;
 mod proxies;
 mod reads;
 mod shrinking;
+mod spills;
 mod subgraph;
 mod vendor_ids;
 mod worst_days;
@@ -296,7 +297,7 @@ pub(crate) fn from_scratch(rules: &Rules, evidence: &[Evidence], facts: &[Fact])
     drain(&mut graph, &mut work).unwrap();
     assert_eq!(graph.writes_of(&RowPrefix::Pending), []);
     crate::query::extent::refresh(&mut graph).unwrap();
-    let effects = graph.finish();
+    let effects = graph.finish().unwrap();
     world.memory.apply(effects);
     for fact in facts {
         world.fact(fact);
@@ -351,9 +352,14 @@ pub(crate) fn unsettled(world: &World) -> Option<String> {
     }
     drain(&mut graph, &mut work).unwrap();
     assert_eq!(graph.writes_of(&RowPrefix::Pending), []);
-    let writes = graph.finish().writes.into_iter();
+    let effects = graph.finish().unwrap();
+    if let Some((vertex, new)) = effects.vertices.first() {
+        let old = world.memory.vertex(*vertex).unwrap();
+        return Some(format!("{vertex:?} is {old:?}, and should be {new:?}"));
+    }
+    let writes = effects.writes.into_iter();
     writes
-        .map(|(key, new)| (key, world.memory.get(&key).unwrap(), new))
+        .map(|(key, new)| (key, world.memory.loose_row(&key).unwrap(), new))
         .find(|(_, old, new)| old != new)
         .map(|(key, old, new)| format!("{key:?} is {old:?}, and should be {new:?}"))
 }

@@ -1,14 +1,8 @@
 //! A command that exceeds its budget leaves tasks to steps, reports it, and ends with the same
 //! rows.
 
-use std::sync::Arc;
-
-use crate::intake::sources;
-use crate::ownership::membership::member_key;
-use crate::store::graph::Graph;
-use crate::tests::{World, difference, from_scratch, identifier, rules, seen, vertex};
-use crate::worklist::Worklist;
-use crate::{Cause, Effects, Evidence, Lookup, RowKey, RowValue, Rules};
+use crate::tests::{World, difference, from_scratch, rules, seen, vertex};
+use crate::{Evidence, Lookup, Rules};
 
 fn step_until_settled(world: &mut World) -> usize {
     let mut steps = 0;
@@ -56,22 +50,4 @@ fn a_large_region_ends_like_a_small_one() {
     assert!((1..20).contains(&steps), "{steps} steps: the region is repaired more than once");
     assert_eq!(difference(&world, &scratch), None);
     assert_eq!(world.resolver().profiles(None, usize::MAX).unwrap().len(), 1);
-}
-
-/// The member row of a strand outlives its holder until a pending task deletes it. The holder can
-/// return before that, as a new vertex.
-#[test]
-fn a_member_row_of_a_new_holder_is_deleted_only_if_tasks_were_pending() {
-    let key = member_key(vertex("u1"), vertex("d1"), identifier("d1").id, seen("d1", &[1]).strand);
-    for (pending, is_deleted) in [(0, false), (1, true)] {
-        let mut world = World::new(rules());
-        let writes = vec![(RowKey::PendingCount, Some(RowValue::PendingCount(pending)))];
-        world.memory.apply(Effects { writes, ..Effects::default() });
-        let mut graph = Graph::new(&world.memory, &world.rules);
-        assert_eq!(graph.pending_before().unwrap(), pending);
-        let (evidence, mut work) = (Arc::new(seen("u1", &[1])), Worklist::new(Cause::Step));
-        sources::store(&mut graph, None, Some(&evidence), &mut work).unwrap();
-        graph.delete(key);
-        assert_eq!(graph.finish().writes.contains(&(key, None)), is_deleted, "{pending} pending");
-    }
 }

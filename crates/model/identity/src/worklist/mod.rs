@@ -127,8 +127,8 @@ pub(crate) fn count_pending<E>(graph: &mut Graph<'_, E>) -> Result<u64, E> {
     }
     match rows {
         rows if rows == before => {}
-        0 => graph.delete(RowKey::PendingCount),
-        rows => graph.put(RowKey::PendingCount, RowValue::PendingCount(rows)),
+        0 => graph.delete(RowKey::PendingCount)?,
+        rows => graph.put(RowKey::PendingCount, RowValue::PendingCount(rows))?,
     }
     Ok(rows)
 }

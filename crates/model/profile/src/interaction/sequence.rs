@@ -22,7 +22,7 @@ const AT_RECEIPT: u64 = 1_000;
 
 /// The place of a message among those of its millisecond. The greater one is later.
 ///
-/// It is stored big endian, as in keys, so the compact form of a row has it once.
+/// It is stored big endian, as in keys, so a compressed record has it once.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Sequence([u8; 8]);
 

@@ -16,8 +16,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
 
 use acquaint_identity::{ProfileView, Rank, Scope};
-use acquaint_profile::{Day, IdentifierId, Namespaces, StrandId, Strength, WorkspaceId};
-use acquaint_storage::{Key, RollupId, Slot};
+use acquaint_profile::{Day, IdentifierId, Namespaces, StrandId, Strength};
 
 use super::kept::TimelinePosition;
 
@@ -67,15 +66,6 @@ impl Part {
     /// Whether it is everything under its anchor, which is one rollup.
     pub(crate) fn is_whole(&self) -> bool {
         self.is_contiguous() && self.days.is_none()
-    }
-
-    /// The key of a row that exists if the anchor or the strand has any interaction.
-    pub(crate) fn first_row(&self, workspace: WorkspaceId) -> Key {
-        let (slot, anchor) = (Slot::of(&self.anchor), self.anchor);
-        match self.strand {
-            Some(strand) => Key::Strand { slot, workspace, anchor, strand },
-            None => RollupId { workspace, anchor, day: None }.key(),
-        }
     }
 
     /// The part within a scope. None if the scope is empty.

@@ -34,7 +34,7 @@ use acquaint_profile::{
 };
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
-use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
+use acquaint_storage::{Anchor, Key, KeyRange, Order, RollupId, Span, View, codec};
 
 use self::anchor_consents::AnchorConsents;
 use self::extent::Part;
@@ -209,15 +209,13 @@ impl<'a> Fold<'a> {
             if self.is_full() {
                 break;
             }
-            let keys: Vec<Key> =
-                anchors.iter().map(|anchor| self.total_of(*anchor).key()).collect();
-            let sized = |row: &[u8]| Ok((RollupRow::decode_parts(row, &self.reader)?, row.len()));
-            let rows = self.view.multi_get_bytes(&keys, sized)?;
+            let stored = Vec::from_iter(anchors.iter().map(|anchor| self.anchor(*anchor)));
+            let rows = Anchor::totals(&stored, self.view, &self.reader)?;
             for (anchor, row) in anchors.iter().zip(rows) {
                 if let Some(main) = row
                     && !self.is_full()
                 {
-                    let id = self.total_of(*anchor);
+                    let id = RollupId::of(self.anchor(*anchor), None);
                     let (row, row_bytes) = id.complete(self.view, main, &self.reader)?;
                     self.add(*anchor, row, row_bytes);
                     found += 1;
@@ -233,16 +231,24 @@ impl<'a> Fold<'a> {
         anchor: IdentifierId,
         days: RangeInclusive<Day>,
     ) -> Result<(), Error> {
-        let range =
-            KeyRange::rollups_of_days(self.workspace.id, &anchor, *days.start(), *days.end());
-        self.add_range(anchor, range, |sum, key, row| {
+        let stored = self.anchor(anchor);
+        self.add_range(anchor, stored.earlier_days(&days), |sum, key, row| {
             let Key::Rollup { workspace, anchor, day, .. } = Key::decode(key)? else {
                 return Err(Error::Inconsistent("a range of rollups has another row".into()));
             };
             let id = RollupId { workspace, anchor, day };
             let main = (RollupRow::decode_parts(row, &sum.reader)?, row.len());
             Ok(id.complete(sum.view, main, &sum.reader)?)
-        })
+        })?;
+        if !self.is_full()
+            && let Some((last, row, bytes)) = stored.last_day_in(&days, self.view)?
+        {
+            self.view.spend(bytes)?;
+            let id = RollupId::of(stored, Some(last));
+            let (row, bytes) = id.complete(self.view, (row, bytes), &self.reader)?;
+            self.add(anchor, row, bytes);
+        }
+        Ok(())
     }
 
     /// Adds the interactions under an anchor, on these days or on all, where no rollup has them.
@@ -301,21 +307,16 @@ impl<'a> Fold<'a> {
         strand: StrandId,
         days: Option<RangeInclusive<Day>>,
     ) -> Result<(), Error> {
-        let range = KeyRange::strand_interactions_between(
-            self.workspace.id,
-            &anchor,
-            &strand,
-            days.as_ref().map(|days| days.start().start()),
-            days.map(|days| after(*days.end())),
-        );
-        let places = self.view.scan_keys(&range, Order::Ascending, self.rows_left)?;
+        let (from, to) = days.map(|days| (days.start().start(), after(*days.end()))).unzip();
+        let (stored, span) = (self.anchor(anchor), Span::between(from, to));
+        let places =
+            stored.positions(Some(strand), span, Order::Ascending, self.rows_left, self.view)?;
         for places in places.chunks(interactions_at_once(self.bytes_max)) {
             if self.is_full() {
                 break;
             }
-            let keys = places.iter().map(|place| interaction(place));
-            let mut keys = keys.collect::<Result<Vec<_>, _>>()?;
-            keys.retain(|key| !self.lacks(key));
+            let own = places.iter().filter(|place| !self.without.contains(place));
+            let keys = Vec::from_iter(own.map(|place| stored.interaction_key(*place)));
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
@@ -335,9 +336,8 @@ impl<'a> Fold<'a> {
         self.bytes_left = self.bytes_left.saturating_sub(row_bytes);
     }
 
-    /// The rollup of everything under an anchor.
-    fn total_of(&self, anchor: IdentifierId) -> RollupId {
-        RollupId { workspace: self.workspace.id, anchor, day: None }
+    fn anchor(&self, id: IdentifierId) -> Anchor {
+        Anchor::new(self.workspace.id, id)
     }
 }
 
@@ -368,16 +368,6 @@ pub fn interactions_at_once(bytes_max: usize) -> usize {
 pub(crate) fn after(day: Day) -> Timestamp {
     // The last possible day has no next one. No interaction is so late.
     Day(day.0.saturating_add(1)).start()
-}
-
-/// The key of the interaction that an index row of a strand refers to.
-pub(crate) fn interaction(place: &[u8]) -> Result<Key, Error> {
-    match Key::decode(place)? {
-        Key::StrandInteraction { slot, workspace, anchor, time, row, .. } => {
-            Ok(Key::Interaction { slot, workspace, anchor, time, row })
-        }
-        _ => Err(astray()),
-    }
 }
 
 /// The error for an index row without its interaction.

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use acquaint_error::Error;
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, Timestamp};
-use acquaint_storage::{InteractionId, Key, KeyRange, Order};
+use acquaint_storage::row::Shelved;
+use acquaint_storage::{InteractionId, Key, NotableRange, Order, Span};
 
 use crate::context::ReadContext;
 use crate::fold::extent::Part;
@@ -53,19 +54,14 @@ fn read(
             truncated = true;
             break;
         }
-        for key in keys_of(context, part, depth)? {
-            let Key::Notable { slot, workspace, anchor, public, shelf, time, row } =
-                Key::decode(&key)?
-            else {
-                return Err(Error::Inconsistent("the index has a row of another kind".into()));
-            };
-            if !part.has((time, row)) {
+        for Shelved { public, shelf, position } in places_of(context, part, depth)? {
+            if !part.has(position) {
                 continue;
             }
             found += 1;
             if let rows_max @ 1.. = depth.rows_max(shelf) {
                 let own = shelves.entry((public, shelf)).or_default();
-                own.insert((time, row), Key::Interaction { slot, workspace, anchor, time, row });
+                own.insert(position, context.anchor(part.anchor).interaction_key(position));
                 if own.len() > rows_max + 1 {
                     own.pop_first();
                 }
@@ -78,25 +74,24 @@ fn read(
 }
 
 /// The rows of an anchor that can be among the latest of this part.
-fn keys_of(context: &ReadContext<'_>, part: &Part, depth: Depth) -> Result<Vec<Vec<u8>>, Error> {
-    let (view, workspace) = (&context.view, context.workspace.id);
-    let whole = KeyRange::notable(workspace, &part.anchor);
-    let mut keys = view.scan_keys(&whole, Order::Ascending, SHORT_ROWS_MAX + 1)?;
-    if keys.len() <= SHORT_ROWS_MAX {
-        return Ok(keys);
+fn places_of(context: &ReadContext<'_>, part: &Part, depth: Depth) -> Result<Vec<Shelved>, Error> {
+    let (view, anchor) = (&context.view, context.anchor(part.anchor));
+    let whole = NotableRange::All(None);
+    let mut places = anchor.notable_places(whole, Order::Ascending, SHORT_ROWS_MAX + 1, view)?;
+    if places.len() <= SHORT_ROWS_MAX {
+        return Ok(places);
     }
-    keys.clear();
+    places.clear();
     let always = [Day(0)..=Day(u32::MAX)];
     for shelf in Shelf::ALL.into_iter().filter(|shelf| depth.rows_max(*shelf) > 0) {
         for public in [false, true] {
-            let end = keys.len() + depth.rows_max(shelf) + 1;
+            let end = places.len() + depth.rows_max(shelf) + 1;
             for days in part.days.as_deref().unwrap_or(&always).iter().rev() {
-                let (from, to) = (Some(days.start().start()), Some(after(*days.end())));
-                let range =
-                    KeyRange::shelf_between(workspace, &part.anchor, (public, shelf), from, to);
-                keys.extend(view.scan_keys(&range, Order::Descending, end - keys.len())?);
+                let span = Span::between(Some(days.start().start()), Some(after(*days.end())));
+                let (range, left) = (NotableRange::Shelf(public, shelf, span), end - places.len());
+                places.extend(anchor.notable_places(range, Order::Descending, left, view)?);
             }
         }
     }
-    Ok(keys)
+    Ok(places)
 }

@@ -18,7 +18,7 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Reading, Shelf, ThingEntry, Tie};
 use acquaint_profile::{Day, IdentifierId, StrandId, Strength};
 use acquaint_storage::row::{AddedInteractions, InteractionRow, NotableRow};
-use acquaint_storage::{Key, KeyRange, Order, Read, RollupId};
+use acquaint_storage::{Anchor, NotableRange, Order, Read, Span};
 
 use self::thing::{HOLDERS_MAX, Thing, ThingMessage};
 use crate::fold::extent::{Part, extent};
@@ -137,15 +137,15 @@ impl ReadContext<'_> {
         named: &mut Named,
         rows_left: &mut usize,
     ) -> Result<(), Error> {
-        let mut next = Some(KeyRange::notable_of_servers(self.workspace.id, &part.anchor));
-        while let Some(range) = next.take().filter(|_| *rows_left > 0) {
-            let page = self.view.scan::<NotableRow>(&range, Order::Ascending, PAGE_ROWS)?;
-            next = page.get(PAGE_ROWS - 1).map(|(key, _)| range.after(key));
+        let anchor = self.anchor(part.anchor);
+        let mut next = Some(NotableRange::OfServers(None));
+        while let Some(range) = next.filter(|_| *rows_left > 0) {
+            let page = anchor.notable(range, Order::Ascending, PAGE_ROWS, &self.view)?;
+            next = page.get(PAGE_ROWS - 1).map(|(last, _)| NotableRange::OfServers(Some(*last)));
             *rows_left = rows_left.saturating_sub(page.len());
-            for (key, NotableRow { mut things }) in page {
-                let Key::Notable { time, row, .. } = key else { continue };
-                things.retain(|entry| !entry.tie.is_step() && part.has((time, row)));
-                named.add((time, row), things);
+            for (place, NotableRow { mut things }) in page {
+                things.retain(|entry| !entry.tie.is_step() && part.has(place.position));
+                named.add(place.position, things);
             }
         }
         Ok(())
@@ -183,11 +183,10 @@ impl ReadContext<'_> {
         let named = named.0.into_values();
         let named: Vec<_> =
             named.filter_map(|(entry, own)| Some((anchor_of(&entry)?, entry, own))).collect();
-        let total = |anchor| RollupId { workspace: workspace.id, anchor, day: None }.key();
         let mut exist = Vec::new();
         for page in named.chunks(PAGE_ROWS) {
-            let keys = Vec::from_iter(page.iter().map(|(anchor, ..)| total(*anchor)));
-            exist.extend(self.view.multi_contains(&keys)?);
+            let anchors = Vec::from_iter(page.iter().map(|(anchor, ..)| self.anchor(*anchor)));
+            exist.extend(Anchor::have_totals(&anchors, &self.view)?);
         }
         let mut held = Vec::new();
         for ((anchor, entry, own), has_steps) in named.into_iter().zip(exist) {
@@ -223,16 +222,15 @@ impl ReadContext<'_> {
     /// The things in the messages that servers have sent for an anchor and a day.
     fn named_on(&self, anchor: IdentifierId, day: Day) -> Result<Named, Error> {
         let mut named = Named::default();
-        let (from, to) = (Some(day.start()), Some(after(day)));
+        let (anchor, span) =
+            (self.anchor(anchor), Span::between(Some(day.start()), Some(after(day))));
+        let rows_max = self.part_bytes_max / ROW_BYTES / Shelf::ALL.len();
         for shelf in Shelf::ALL {
-            let range =
-                KeyRange::shelf_between(self.workspace.id, &anchor, (false, shelf), from, to);
-            let rows_max = self.part_bytes_max / ROW_BYTES / Shelf::ALL.len();
-            for (key, notable) in
-                self.view.scan::<NotableRow>(&range, Order::Descending, rows_max)?
+            let range = NotableRange::Shelf(false, shelf, span);
+            for (place, notable) in
+                anchor.notable(range, Order::Descending, rows_max, &self.view)?
             {
-                let Key::Notable { time, row, .. } = key else { continue };
-                named.add((time, row), notable.things);
+                named.add(place.position, notable.things);
             }
         }
         Ok(named)

@@ -3,15 +3,15 @@
 use std::collections::{BTreeSet, BinaryHeap, VecDeque};
 
 use acquaint_error::Error;
-use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot};
+use acquaint_profile::{StrandId, Timestamp};
+use acquaint_storage::{Anchor, InteractionId, Key, KeyRange, Order, Span};
 
 use super::{PAGE_ROWS_MAX, SHORT_ROWS_MAX};
 use crate::TimelineOptions;
 use crate::context::ReadContext;
 use crate::fold::after;
 use crate::fold::extent::Part;
-use crate::fold::kept::{TimelinePosition, position_of};
+use crate::fold::kept::TimelinePosition;
 
 /// Keys that are read ahead, at first for all parts together, later for each part. Most parts of a
 /// large profile, such as hundreds of browsers, contribute nothing to a page, so one key is enough.
@@ -53,10 +53,10 @@ impl<'a> Merge<'a> {
         while taken.len() < rows_max
             && let Some((_, number)) = self.heads.pop()
         {
-            let next = self.cursors[number].buffer.pop_front();
-            taken.push(
-                next.ok_or_else(|| Error::Inconsistent("a timeline has an empty buffer".into()))?,
-            );
+            let Cursor { anchor, buffer, .. } = &mut self.cursors[number];
+            let empty = || Error::Inconsistent("a timeline has an empty buffer".into());
+            let position = buffer.pop_front().ok_or_else(empty)?;
+            taken.push((position, anchor.interaction_key(position)));
             self.advance(number)?;
         }
         Ok(taken)
@@ -85,13 +85,15 @@ impl<'a> Merge<'a> {
     }
 }
 
-/// Iterates over the keys of the interactions of one part, in the order of the timeline.
+/// Iterates over the positions of the interactions of one part, in the order of the timeline.
 struct Cursor {
-    /// The unread ranges, the next one last: one range, or one for each range of days.
-    ranges: Vec<KeyRange>,
+    anchor: Anchor,
+    strand: Option<StrandId>,
+    /// The unread spans, the next one last.
+    spans: Vec<Span>,
     /// The interactions in them that the part lacks.
     without: BTreeSet<TimelinePosition>,
-    buffer: VecDeque<(TimelinePosition, Key)>,
+    buffer: VecDeque<TimelinePosition>,
     chunk: usize,
     order: Order,
     is_earliest_first: bool,
@@ -105,99 +107,90 @@ impl Cursor {
         chunk: usize,
         order: Order,
     ) -> Self {
-        let (workspace, is_earliest_first) = (context.workspace.id, options.is_earliest_first);
-        let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
-        let end = below.map(|position| position_key(workspace, part, position));
-        let range = |from: Option<Timestamp>, to: Option<Timestamp>| {
-            let range = match &part.strand {
-                Some(strand) => {
-                    let anchor = &part.anchor;
-                    KeyRange::strand_interactions_between(workspace, anchor, strand, from, to)
-                }
-                None => KeyRange::interactions_between(workspace, &part.anchor, from, to),
-            };
-            match &end {
-                Some(end) if is_earliest_first => range.after(end),
-                Some(end) => range.before(end),
-                None => range,
-            }
-        };
-        let mut ranges = match &part.days {
-            None => vec![range(options.from, options.to)],
-            Some(days) => days
-                .iter()
-                .map(|days| {
-                    let (first, next) = (days.start().start(), after(*days.end()));
-                    let from = options.from.map_or(first, |from| from.max(first));
-                    let to = options.to.map_or(next, |to| to.min(next));
-                    range(Some(from), Some(to))
-                })
-                .collect(),
-        };
-        if is_earliest_first {
-            ranges.reverse();
+        Self {
+            anchor: context.anchor(part.anchor),
+            strand: part.strand,
+            spans: spans(part, options),
+            without: part.without.clone(),
+            buffer: VecDeque::new(),
+            chunk,
+            order,
+            is_earliest_first: options.is_earliest_first,
         }
-        let without = part.without.clone();
-        Self { ranges, without, buffer: VecDeque::new(), chunk, order, is_earliest_first }
     }
 
-    /// The next keys of a range. The rest of the range is kept for later.
-    fn read(&mut self, context: &ReadContext<'_>, range: KeyRange) -> Result<Vec<Vec<u8>>, Error> {
+    /// The next positions of a span. The rest of the span is kept for later.
+    fn read(
+        &mut self,
+        context: &ReadContext<'_>,
+        span: Span,
+    ) -> Result<Vec<TimelinePosition>, Error> {
+        let Self { anchor, strand, .. } = *self;
+        let first = |order, limit| anchor.positions(strand, span, order, limit, &context.view);
         if self.order == Order::Ascending {
-            let mut keys = context.view.scan_keys(&range, Order::Ascending, SHORT_ROWS_MAX + 1)?;
-            if keys.len() <= SHORT_ROWS_MAX {
-                keys.reverse();
-                return Ok(keys);
+            let mut positions = first(Order::Ascending, SHORT_ROWS_MAX + 1)?;
+            if positions.len() <= SHORT_ROWS_MAX {
+                positions.reverse();
+                return Ok(positions);
             }
             self.order = Order::Descending;
         }
         let order = if self.is_earliest_first { Order::Ascending } else { Order::Descending };
-        let keys = context.view.scan_keys(&range, order, self.chunk)?;
-        if let Some(last) = keys.last()
-            && keys.len() == self.chunk
+        let positions = first(order, self.chunk)?;
+        if let Some(last) = positions.last()
+            && positions.len() == self.chunk
         {
-            let rest = if self.is_earliest_first { KeyRange::after } else { KeyRange::before };
-            self.ranges.push(rest(range, &Key::decode(last)?));
+            let rest = if self.is_earliest_first { Span::after } else { Span::before };
+            self.spans.push(rest(span, *last));
         }
-        if !keys.is_empty() {
+        if !positions.is_empty() {
             self.chunk = CHUNK_KEYS_MAX.min(2 * self.chunk);
         }
-        Ok(keys)
+        Ok(positions)
     }
 
     /// The position of the next interaction. Reads ahead if the buffer is empty.
     fn head(&mut self, context: &ReadContext<'_>) -> Result<Option<TimelinePosition>, Error> {
         while self.buffer.is_empty()
-            && let Some(range) = self.ranges.pop()
+            && let Some(span) = self.spans.pop()
         {
-            for key in self.read(context, range)? {
-                // The index of a strand refers to the interactions.
-                let key = match Key::decode(&key)? {
-                    Key::StrandInteraction { slot, workspace, anchor, time, row, .. } => {
-                        Key::Interaction { slot, workspace, anchor, time, row }
-                    }
-                    key => key,
-                };
-                let position = position_of(&key)?;
-                if !self.without.contains(&position) {
-                    self.buffer.push_back((position, key));
-                }
-            }
+            let positions = self.read(context, span)?.into_iter();
+            self.buffer.extend(positions.filter(|position| !self.without.contains(position)));
         }
-        Ok(self.buffer.front().map(|(position, _)| *position))
+        Ok(self.buffer.front().copied())
     }
 }
 
-/// The key of a position in the range of a part.
-fn position_key(workspace: WorkspaceId, part: &Part, (time, row): TimelinePosition) -> Key {
-    let (slot, anchor) = (Slot::of(&part.anchor), part.anchor);
-    match part.strand {
-        Some(strand) => Key::StrandInteraction { slot, workspace, anchor, strand, time, row },
-        None => Key::Interaction { slot, workspace, anchor, time, row },
+/// The spans of a part in the period of `options` and after its page, the first to read last: one,
+/// or one for each range of days.
+fn spans(part: &Part, options: &TimelineOptions) -> Vec<Span> {
+    let end = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
+    let span = |from, to| match end {
+        Some(end) if options.is_earliest_first => Span::between(from, to).after(end),
+        Some(end) => Span::between(from, to).before(end),
+        None => Span::between(from, to),
+    };
+    let mut spans = match &part.days {
+        None => vec![span(options.from, options.to)],
+        Some(days) => days
+            .iter()
+            .map(|days| {
+                let (first, next) = (days.start().start(), after(*days.end()));
+                let from = options.from.map_or(first, |from| from.max(first));
+                let to = options.to.map_or(next, |to| to.min(next));
+                span(Some(from), Some(to))
+            })
+            .collect(),
+    };
+    if options.is_earliest_first {
+        spans.reverse();
     }
+    spans
 }
 
 /// The ranges of the interactions of a contiguous part in the period of `options`, below its page.
 pub fn ranges(context: &ReadContext<'_>, part: &Part, options: &TimelineOptions) -> Vec<KeyRange> {
-    Cursor::new(context, part, options, 0, Order::Ascending).ranges
+    debug_assert!(part.is_contiguous(), "the ranges would have other interactions too");
+    let anchor = context.anchor(part.anchor);
+    spans(part, options).into_iter().map(|span| anchor.interactions(span)).collect()
 }

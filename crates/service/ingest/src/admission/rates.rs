@@ -18,7 +18,7 @@ use acquaint_config::IngestConfig;
 use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_profile::{IdentifierId, WorkspaceId};
-use acquaint_storage::{Key, Slot};
+use acquaint_storage::Anchor;
 use acquaint_usage::Limiter;
 
 use super::Admission;
@@ -120,15 +120,13 @@ impl Admission {
         let messages = entries.iter().flat_map(|entry| &entry.batch.messages.messages);
         let strands: BTreeSet<_> =
             messages.map(|message| (message.anchor, message.strand)).collect();
-        let key = |&(anchor, strand): &_| {
-            let slot = Slot::of(&anchor);
-            Key::Strand { slot, workspace, anchor, strand }
-        };
-        let keys: Vec<Key> = strands.iter().map(key).collect();
-        let known = self.local.read_rows(move |view| view.multi_contains(&keys)).await?;
+        let stored = |&(anchor, strand): &_| (Anchor::new(workspace, anchor), strand);
+        let stored = Vec::from_iter(strands.iter().map(stored));
+        let known =
+            self.local.read_rows(move |view| Anchor::read_strands(&stored, view, |_| ())).await?;
         let mut new = BTreeMap::new();
-        for ((anchor, _), is_known) in strands.into_iter().zip(known) {
-            if !is_known {
+        for ((anchor, _), known) in strands.into_iter().zip(known) {
+            if known.is_none() {
                 *new.entry(anchor).or_default() += 1;
             }
         }

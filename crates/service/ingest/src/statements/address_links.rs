@@ -14,7 +14,7 @@ use acquaint_profile::{
     same_purpose,
 };
 use acquaint_storage::command::IngestMessage;
-use acquaint_storage::{Error as StorageError, RollupId, View};
+use acquaint_storage::{Anchor, Error as StorageError, View};
 
 use super::copying::{READ_COPIES_MAX, undetermined};
 use super::plan::LOGIN;
@@ -99,10 +99,10 @@ fn refused_addresses(
     workspace: &Workspace,
     links: &[AddressLink],
 ) -> Result<BTreeMap<IdentifierId, Vec<StrandId>>, StorageError> {
-    let rollup = |anchor| RollupId { workspace: workspace.id, anchor, day: None }.key();
     // Few addresses are anchors at all.
-    let keys = Vec::from_iter(links.iter().map(|link| rollup(link.address)));
-    let are_anchors = view.multi_contains(&keys)?;
+    let addresses =
+        Vec::from_iter(links.iter().map(|link| Anchor::new(workspace.id, link.address)));
+    let are_anchors = Anchor::have_totals(&addresses, view)?;
     let mut refused: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (link, _) in links.iter().zip(are_anchors).filter(|(_, is_anchor)| *is_anchor) {
         let is_lacking = |purpose: &str, time, is_proved| {

@@ -9,8 +9,7 @@ use acquaint_api::profiles::StatementRequest;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_profile::{Identifiers, Interaction, MessageId, Timestamp};
-use acquaint_storage::row::SeenRow;
-use acquaint_storage::{Key, MessageHash, Read, Slot};
+use acquaint_storage::{MessageHash, Read};
 
 use crate::Attempt;
 
@@ -71,19 +70,10 @@ pub(super) fn stored_time(
     context: &ReadContext<'_>,
     draft: &Interaction,
 ) -> Result<Option<Timestamp>, Error> {
-    let workspace = context.workspace.id;
     let ids = draft.identifiers.ids(&context.workspace.secret);
     let strand = acquaint_profile::strand_id(&ids, draft.trust, draft.is_from_mail());
-    let (anchor, message) = (ids[0], MessageHash::of(draft.message_id.as_str()));
-    let slot = Slot::of(&anchor);
-    for of_strand in [None, Some(strand)] {
-        let key = Key::Seen { slot, workspace, anchor, message, strand: of_strand };
-        if let Some(SeenRow { time, row, .. }) =
-            context.view.get::<SeenRow>(&key)?.filter(|seen| seen.strand == strand)
-        {
-            let key = Key::Interaction { slot, workspace, anchor, time, row };
-            return Ok(context.view.contains(&key)?.then_some(time));
-        }
-    }
-    Ok(None)
+    let (anchor, message) = (context.anchor(ids[0]), MessageHash::of(draft.message_id.as_str()));
+    let Some(mark) = anchor.mark_in(message, strand, &context.view)? else { return Ok(None) };
+    let key = anchor.interaction_key((mark.time, mark.row));
+    Ok(context.view.contains(&key)?.then_some(mark.time))
 }

@@ -13,8 +13,8 @@ use acquaint_profile::{
     IdentifierId, Identifiers, Interaction, MessageId, Monoid, Rollup, StrandId, Timestamp, Trust,
     WorkspaceId, same_purpose,
 };
-use acquaint_storage::row::{InteractionRow, RollupRow};
-use acquaint_storage::{Error as StorageError, KeyRange, Order, Read, RollupId, View};
+use acquaint_storage::row::InteractionRow;
+use acquaint_storage::{Anchor, Error as StorageError, KeyRange, Order, Read, View};
 
 use super::OptOut;
 use super::copying::READ_COPIES_MAX;
@@ -302,11 +302,10 @@ pub(super) fn consents_under(
     workspace: WorkspaceId,
     anchor: IdentifierId,
 ) -> Result<Rollup, StorageError> {
-    let id = RollupId { workspace, anchor, day: None };
     let reader = PartReader::new(Parts::default());
     // The main row has all consents.
-    let main = view.get_bytes(&id.key(), |row| RollupRow::decode_parts(row, &reader))?;
-    Ok(main.map_or_else(Rollup::empty, |main| main.rollup))
+    let main = Anchor::totals(&[Anchor::new(workspace, anchor)], view, &reader)?.pop().flatten();
+    Ok(main.map_or_else(Rollup::empty, |(main, _)| main.rollup))
 }
 
 /// Whether a rollup has a copy of an opt-out, or a later opt-out that is at least as hard to lift.

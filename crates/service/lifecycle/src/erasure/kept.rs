@@ -9,7 +9,6 @@ use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, Scope, StrandId};
 use acquaint_profile::Identifier;
-use acquaint_storage::KeyRange;
 use acquaint_storage::row::{ErasedPart, ErasurePlan, KeptIdentifier, StrandRow};
 
 use super::extent::Extent;
@@ -61,14 +60,10 @@ fn of_messages(
                     removed.extend(is_whole.then_some(evidence.strand));
                 }
             }
-            Ok(())
         };
         match strand {
-            Some(strand) => add(strand_row(context, (*anchor, *strand))?)?,
-            None => {
-                let strands = KeyRange::strands(context.workspace.id, anchor);
-                rows::each(&context.view, strands, |_, row| add(row))?;
-            }
+            Some(strand) => add(strand_row(context, (*anchor, *strand))?),
+            None => rows::each_strand(&context.view, context.anchor(*anchor), |_, row| add(row))?,
         }
     }
     Ok((seen, removed))

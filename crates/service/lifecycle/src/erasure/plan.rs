@@ -21,7 +21,7 @@ use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
 use acquaint_storage::row::{
     Claimants, ErasedPart, ErasurePlan, ErasureRow, InteractionRow, KeptIdentifier, OwnIdentifier,
 };
-use acquaint_storage::{Key, Order, Read};
+use acquaint_storage::{Order, Read};
 
 use crate::rows;
 
@@ -246,23 +246,18 @@ impl Person {
 
     /// Raises the time to the latest receipt of an interaction.
     fn raise_time(&mut self, context: &ReadContext<'_>) -> Result<(), Error> {
-        let (workspace, mut ahead) = (context.workspace.id, Vec::new());
+        let mut ahead = Vec::new();
         for ErasedPart { anchor, strand, scope, .. } in &self.plan.parts {
-            context.view.for_each(
-                &rows::range(workspace, *anchor, *strand),
+            let anchor = context.anchor(*anchor);
+            rows::until_position(
+                &context.view,
+                (anchor, *strand),
                 Order::Descending,
-                |key, _| {
-                    if let Ok(
-                        Key::Interaction { slot, time, row, .. }
-                        | Key::StrandInteraction { slot, time, row, .. },
-                    ) = Key::decode(key)
-                    {
-                        if time <= self.time {
-                            return ControlFlow::Break(());
-                        } else if scope.contains(Day(time.day().0)) {
-                            let anchor = *anchor;
-                            ahead.push(Key::Interaction { slot, workspace, anchor, time, row });
-                        }
+                |(time, row)| {
+                    if time <= self.time {
+                        return ControlFlow::Break(());
+                    } else if scope.contains(Day(time.day().0)) {
+                        ahead.push(anchor.interaction_key((time, row)));
                     }
                     ControlFlow::Continue(())
                 },

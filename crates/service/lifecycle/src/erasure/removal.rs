@@ -26,9 +26,9 @@ use acquaint_profile::{Identifier, IdentifierId, Interaction, StrandId, Timestam
 use acquaint_replica::LocalReplica;
 use acquaint_storage::command::{Edit, HoldChange, IdentityCommand, StrandPlace};
 use acquaint_storage::row::{
-    ErasedPart, ErasureRow, Hold, InteractionRow, Selection, StrandRow, Sweep, Tombstone,
+    ErasedPart, ErasureRow, Hold, InteractionRow, Selection, Sweep, Tombstone,
 };
-use acquaint_storage::{Key, KeyRange, Order};
+use acquaint_storage::{Key, KeyRange, Order, Position};
 
 use super::extent::Extent;
 use super::facts::Facts;
@@ -87,7 +87,7 @@ pub(super) struct Removal {
     plans: Arc<Plans>,
     steps: VecDeque<Step>,
     /// The last interaction that was read in the first place of the next step.
-    after: Option<Key>,
+    after: Option<Position>,
     /// The revised strands.
     strands: BTreeSet<StrandPlace>,
     /// The safeguards that go with the people.
@@ -285,7 +285,7 @@ impl Plans {
                 && self.has_whole(*anchor)
                 && count(KeyRange::interactions(workspace, anchor), VACATED_ROWS_MIN)?
                     == VACATED_ROWS_MIN
-                && count(KeyRange::strands(workspace, anchor), Hold::STRANDS_MAX)?
+                && context.anchor(*anchor).strands(None, Hold::STRANDS_MAX, &context.view)?.len()
                     < Hold::STRANDS_MAX
             {
                 anchors.insert((*anchor, None));
@@ -331,15 +331,15 @@ impl Plans {
         &self,
         context: &ReadContext<'_>,
         places: &mut BTreeSet<Place>,
-        after: &mut Option<Key>,
+        after: &mut Option<Position>,
     ) -> Result<Found, Error> {
-        let (workspace, mut found) = (context.workspace.id, Found::default());
+        let mut found = Found::default();
         for _ in 0..VIEW_PAGES {
             let Some(&(anchor, strand)) = places.first().filter(|_| !found.revisions.is_full())
             else {
                 break;
             };
-            let page = rows::interactions(&context.view, workspace, anchor, strand, after)?;
+            let page = rows::interactions(&context.view, context.anchor(anchor), strand, after)?;
             for (key, row) in &page {
                 self.decide(context.workspace, anchor, key, row, &mut found);
             }
@@ -427,16 +427,9 @@ fn strands_of(
 ) -> Result<Vec<StrandPlace>, Error> {
     let mut strands = Vec::from_iter(strand);
     if strand.is_none() {
-        rows::each(
-            &context.view,
-            KeyRange::strands(context.workspace.id, &anchor),
-            |key, row: StrandRow| {
-                if let (Key::Strand { strand, .. }, true) = (key, row.sources.is_empty()) {
-                    strands.push(strand);
-                }
-                Ok(())
-            },
-        )?;
+        rows::each_strand(&context.view, context.anchor(anchor), |strand, row| {
+            strands.extend(row.sources.is_empty().then_some(strand));
+        })?;
     }
     Ok(strands.into_iter().map(|strand| StrandPlace { anchor, strand }).collect())
 }

@@ -15,7 +15,6 @@ use acquaint_error::Error;
 use acquaint_identity::{Evidence, Lookup, Reader, RowKey, RowPrefix, RowValue, Scope, Statement};
 use acquaint_profile::{Identifier, IdentifierId, StrandId};
 use acquaint_storage::row::{ErasedPart, ErasurePlan, OwnIdentifier, StrandRow};
-use acquaint_storage::{Key, Read, Slot};
 
 use super::extent::{Extent, Strand};
 use super::plan::identifier;
@@ -203,8 +202,7 @@ pub(super) fn strand_row(
     context: &ReadContext<'_>,
     (anchor, strand): Strand,
 ) -> Result<StrandRow, Error> {
-    let (slot, workspace) = (Slot::of(&anchor), context.workspace.id);
-    Ok(context.view.get(&Key::Strand { slot, workspace, anchor, strand })?.unwrap_or_default())
+    Ok(context.anchor(anchor).strand(strand, &context.view)?.unwrap_or_default())
 }
 
 /// Visits the strands of revoked sources and messages. Returns whether the limit has ended it.

@@ -19,7 +19,7 @@ use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
 use acquaint_storage::row::{
     ErasedPart, ErasurePlan, ErasureRow, InteractionRow, KeptIdentifier, MessagePrefix,
 };
-use acquaint_storage::{Key, Order, Read};
+use acquaint_storage::{Order, Read};
 
 use super::extent::{Extent, Strand};
 use super::holders::days_of_other_holders;
@@ -146,23 +146,14 @@ impl Messages<'_> {
         strand: Option<StrandId>,
         scope: &Scope,
     ) -> Result<u64, Error> {
-        let (view, workspace) = (&self.context.view, self.context.workspace.id);
+        let (view, stored) = (&self.context.view, self.context.anchor(anchor));
         let (mut count, mut ahead) = (0, Vec::new());
-        view.for_each(&rows::range(workspace, anchor, strand), Order::Ascending, |key, _| {
-            if let Ok(
-                Key::Interaction { slot, time, row, .. }
-                | Key::StrandInteraction { slot, time, row, .. },
-            ) = Key::decode(key)
-                && scope.contains(Day(time.day().0))
-            {
+        rows::until_position(view, (stored, strand), Order::Ascending, |(time, row)| {
+            if scope.contains(Day(time.day().0)) {
                 if time.0 > self.time.0 + FUTURE_MS {
                     return ControlFlow::Break(());
                 } else if time > self.time {
-                    ahead.push((
-                        time,
-                        row,
-                        Key::Interaction { slot, workspace, anchor, time, row },
-                    ));
+                    ahead.push((time, row, stored.interaction_key((time, row))));
                 } else {
                     count += 1;
                     self.push(time, anchor, row.into());

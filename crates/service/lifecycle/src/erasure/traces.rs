@@ -46,7 +46,7 @@ impl Lifecycle {
         Ok(())
     }
 
-    /// Deletes the delivered evidence. The row that stays is a retraction, or a later one.
+    /// Deletes the delivered evidence. The record that stays has a retraction, or is later.
     pub(super) async fn trim_outboxes(&self) -> Result<(), Error> {
         for (number, group) in (0..).zip(self.local.replica().anchors_groups()) {
             let applied = self.local.replica().watermarks().at(number);

@@ -14,8 +14,8 @@ use acquaint_ingest::expiry;
 use acquaint_profile::{Flags, IdentifierId, Interaction, StrandId, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::command::Edit;
-use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};
-use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, RollupId, Slot};
+use acquaint_storage::row::{InteractionRow, RetentionRow};
+use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, Span};
 
 use super::first_traits::FirstTraits;
 use super::orders::KeptOrders;
@@ -129,14 +129,9 @@ impl AnchorSweep {
         }
         counts.anonymous += u64::from(self.is_idle && self.is_changed);
         for (strand, _) in self.links.iter().filter(|(_, stays)| !**stays) {
-            let later = KeyRange::strand_interactions_between(
-                workspace,
-                &self.anchor,
-                strand,
-                horizon,
-                None,
-            );
-            counts.links += u64::from(view.scan_keys(&later, Order::Ascending, 1)?.is_empty());
+            let (anchor, later) = (context.anchor(self.anchor), Span::between(horizon, None));
+            let left = anchor.positions(Some(*strand), later, Order::Ascending, 1, view)?;
+            counts.links += u64::from(left.is_empty());
         }
         Ok(true)
     }
@@ -199,7 +194,7 @@ impl AnchorSweep {
         context: &ReadContext<'_>,
         row: &InteractionRow,
     ) -> Result<bool, Error> {
-        let (workspace, anchor, strand) = (context.workspace.id, self.anchor, row.strand);
+        let (anchor, strand) = (self.anchor, row.strand);
         let mut is_contested = false;
         for id in row.interaction.identifiers.ids(&context.workspace.secret) {
             let Some(vertex) = rows::vertex_of(context, id)? else { continue };
@@ -213,16 +208,14 @@ impl AnchorSweep {
             if !has_one_owner || has_logins || vertex.class != Class::Plain || vertex.candidates > 0
             {
                 is_contested = true;
-                let total = context
-                    .view
-                    .get::<RollupRow>(&RollupId { workspace, anchor: id, day: None }.key())?;
-                if total.is_some_and(|total| !total.rollup.consents.entries.is_empty()) {
+                let head = context.view.head(context.anchor(id))?;
+                if head.total().is_some_and(|total| !total.rollup.consents.entries.is_empty()) {
                     return Ok(true);
                 }
             }
         }
-        let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
-        let sources = context.view.get::<StrandRow>(&key)?.unwrap_or_default().sources;
+        let sources =
+            context.anchor(anchor).strand(strand, &context.view)?.unwrap_or_default().sources;
         let days =
             sources.get(&row.interaction.source).into_iter().flat_map(|evidence| &evidence.days);
         let is_decisive =

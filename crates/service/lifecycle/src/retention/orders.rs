@@ -7,7 +7,7 @@ use acquaint_error::Error;
 use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowPrefix};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{IdentifierId, Interaction, Timestamp};
-use acquaint_storage::{KeyRange, Order};
+use acquaint_storage::{NotableRange, Order, Span};
 
 use crate::erasure::plan::is_device;
 use crate::rows;
@@ -88,11 +88,10 @@ fn has_order(
     anchor: IdentifierId,
     since: Timestamp,
 ) -> Result<bool, Error> {
-    let (view, workspace) = (&context.view, context.workspace.id);
+    let anchor = context.anchor(anchor);
     for is_public in [false, true] {
-        let shelf = (is_public, Shelf::Orders);
-        let range = KeyRange::shelf_between(workspace, &anchor, shelf, Some(since), None);
-        if !view.scan_keys(&range, Order::Ascending, 1)?.is_empty() {
+        let range = NotableRange::Shelf(is_public, Shelf::Orders, Span::between(Some(since), None));
+        if !anchor.notable_places(range, Order::Ascending, 1, &context.view)?.is_empty() {
             return Ok(true);
         }
     }

@@ -3,10 +3,10 @@
 use acquaint_api::retention::RetentionCounts;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_profile::IdentifierId;
+use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::command::StrandPlace;
-use acquaint_storage::row::{RetentionRow, StrandRow};
-use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
+use acquaint_storage::row::RetentionRow;
+use acquaint_storage::{Anchor, KeyRange, Slot};
 
 use super::anchor::AnchorSweep;
 use crate::reviser::Revisions;
@@ -21,7 +21,7 @@ pub(super) struct Sweep {
     row: RetentionRow,
     counts: RetentionCounts,
     /// The last strand that was read in the slot, with its anchor.
-    after: Option<(Key, IdentifierId)>,
+    after: Option<(Anchor, StrandId)>,
     anchor: Option<AnchorSweep>,
     /// The days that earlier steps have emptied in that anchor.
     gone: Expired,
@@ -62,7 +62,7 @@ impl Sweep {
     }
 
     fn unfinished(&self) -> Option<IdentifierId> {
-        self.anchor.as_ref().and(self.after.as_ref()).map(|(_, anchor)| *anchor)
+        self.anchor.as_ref().and(self.after.as_ref()).map(|(anchor, _)| anchor.id)
     }
 
     /// Finds the next changes, and the evidence that goes with them.
@@ -73,7 +73,7 @@ impl Sweep {
         let (mut found, mut expired) = (Revisions::default(), std::mem::take(&mut self.gone));
         let resumed = self.unfinished();
         // The next strands of the slot. Each read of a remote group takes a network round.
-        let mut strands = Vec::<(Key, StrandRow)>::new().into_iter();
+        let mut strands = Vec::new().into_iter();
         for _ in 0..VIEW_READS {
             let Some(slot) = Slot::new(self.row.slot).filter(|_| !found.is_full()) else { break };
             if let Some(anchor) = &mut self.anchor {
@@ -82,22 +82,22 @@ impl Sweep {
                 }
                 continue;
             }
-            let (after, last) = self.after.take().unzip();
+            let after = self.after.take();
             if strands.as_slice().is_empty() {
-                let all = KeyRange::workspace_strands(slot, context.workspace.id);
-                let range = after.iter().fold(all, KeyRange::after);
-                strands = context.view.scan(&range, Order::Ascending, PAGE_ROWS)?.into_iter();
+                let heads = KeyRange::heads(slot, context.workspace.id);
+                strands = Anchor::strands_in(heads, after, PAGE_ROWS, &context.view)?.into_iter();
             }
-            let Some((key @ Key::Strand { anchor, strand, .. }, row)) = strands.next() else {
+            let Some((anchor, strand, row)) = strands.next() else {
                 self.row.slot += 1;
                 continue;
             };
             // An interrupted sweep can have left it.
-            found.strands.extend(row.sources.is_empty().then_some(StrandPlace { anchor, strand }));
-            if last != Some(anchor) {
-                self.anchor = Some(AnchorSweep::new(context, self.row, anchor)?);
+            let place = StrandPlace { anchor: anchor.id, strand };
+            found.strands.extend(row.sources.is_empty().then_some(place));
+            if after.is_none_or(|(last, _)| last != anchor) {
+                self.anchor = Some(AnchorSweep::new(context, self.row, anchor.id)?);
             }
-            self.after = Some((key, anchor));
+            self.after = Some((anchor, strand));
         }
         found.moved_between(resumed, self.unfinished());
         Ok((found, expired))

@@ -8,7 +8,7 @@ use acquaint_identity::{Contribution, Day, Removal, RowPrefix, RowValue};
 use acquaint_profile::{IdentifierId, Timestamp};
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{InteractionId, Key, KeyRange, Order, Read};
+use acquaint_storage::{InteractionId, Key, Order, Read, Span};
 
 use super::without;
 use crate::rows;
@@ -82,18 +82,13 @@ impl OfStrand {
         if self.rows.is_empty() {
             return Ok(Vec::new());
         }
-        let workspace = context.workspace.id;
         let from = self.rows.first().map(|(time, _)| time.day().start());
         let to = self.days.last().map(|day| acquaint_profile::Day(day.0 + 1).start());
-        let range = KeyRange::strand_interactions_between(workspace, &anchor, &strand, from, to);
-        let mut keys = Vec::new();
-        for key in context.view.scan_keys(&range, Order::Ascending, ROWS_MAX)? {
-            if let Key::StrandInteraction { slot, time, row, .. } = Key::decode(&key)?
-                && !self.rows.contains(&(time, row))
-            {
-                keys.push(Key::Interaction { slot, workspace, anchor, time, row });
-            }
-        }
+        let (anchor, span) = (context.anchor(anchor), Span::between(from, to));
+        let all =
+            anchor.positions(Some(strand), span, Order::Ascending, ROWS_MAX, &context.view)?;
+        let remaining = all.into_iter().filter(|position| !self.rows.contains(position));
+        let keys = Vec::from_iter(remaining.map(|position| anchor.interaction_key(position)));
         let mut others = Vec::new();
         for keys in keys.chunks(rows::PAGE_ROWS) {
             let rows = context.view.multi_get::<InteractionRow>(keys)?.into_iter().flatten();

@@ -16,7 +16,7 @@ use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowKey, RowPrefix, R
 use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, RevokeMessage};
 use acquaint_storage::row::SeenRow;
-use acquaint_storage::{Graph, GroupId, KeyRange, MessageHash, Order, Read, Slot};
+use acquaint_storage::{Anchor, Graph, GroupId, MessageHash, Slot};
 
 use crate::Node;
 
@@ -38,12 +38,9 @@ impl Node {
     ) -> Result<BTreeSet<StrandLocation>, Error> {
         let (view, serving) = self.local.serving(workspace)?;
         let message = MessageHash::of(message_id);
-        let strands_of = |anchor: IdentifierId| {
-            let range = KeyRange::seen(workspace.id, &anchor, message);
-            view.scan::<SeenRow>(&range, Order::Ascending, STRANDS_MAX)
-        };
+        let strands_of = |id| Anchor::new(workspace.id, id).marks(message, STRANDS_MAX, &view);
         let mut locations = BTreeSet::new();
-        for (_, row) in strands_of(IdentifierId(identifier.id.0))? {
+        for row in strands_of(IdentifierId(identifier.id.0))? {
             locations.insert((identifier.id, strand(&row)));
         }
         let graph = Graph::new(&view, serving.rules.partition);
@@ -63,7 +60,7 @@ impl Node {
             }
         }
         for anchor in anchors {
-            for (_, row) in strands_of(IdentifierId(anchor.0))? {
+            for row in strands_of(IdentifierId(anchor.0))? {
                 locations.extend(strands.get(&strand(&row)).map(|strand| (anchor, *strand)));
             }
         }

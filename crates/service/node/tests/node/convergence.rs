@@ -75,21 +75,19 @@ async fn an_outbox_delivered_again_changes_nothing() {
     ingest(&node, &messages()).await;
     let before = state(&node);
     let from = GroupId::Anchors(0);
-    let rows: Vec<(Key, acquaint_storage::row::OutboxRow)> =
+    let rows: Vec<(Key, acquaint_storage::row::OutboxRecord)> =
         node.local.store().view().scan(&KeyRange::outbox(from), Order::Ascending, 10_000).unwrap();
     assert!(!rows.is_empty());
     // The same rows, and again after the watermark, as new rows.
     for behind in [0, 1_000_000] {
         let rows = rows
             .iter()
-            .filter_map(|(key, row)| match key {
-                Key::Outbox { index, seq, .. } => Some(ObserveRow {
-                    position: FeedPosition { index: index + behind, seq: *seq },
-                    workspace: row.workspace,
-                    evidence: row.evidence.clone(),
-                    causes: row.causes,
-                }),
-                _ => None,
+            .flat_map(|(_, record)| &record.0)
+            .map(|(position, row)| ObserveRow {
+                position: FeedPosition { index: position.index + behind, ..*position },
+                workspace: row.workspace,
+                evidence: row.evidence.clone(),
+                causes: row.causes,
             })
             .collect();
         let command = IdentityCommand::Observe { from, rows };

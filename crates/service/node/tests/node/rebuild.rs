@@ -45,10 +45,10 @@ fn lose_identity(node: &Node) {
     }
     let mut batch = node.local.store().batch(IDENTITY);
     for key in keys {
-        if let Key::Identity { row, .. } = &key
-            && !matches!(row, RowKey::Rules { .. } | RowKey::Epochs)
-        {
-            batch.delete(&key);
+        match key {
+            Key::Identity { row: RowKey::Rules { .. } | RowKey::Epochs, .. } => {}
+            Key::Identity { .. } | Key::Vertex { .. } => batch.delete(&key),
+            _ => {}
         }
     }
     batch.commit().unwrap();

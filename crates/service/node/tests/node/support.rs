@@ -20,7 +20,7 @@ use acquaint_node::Node;
 use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
 use acquaint_storage::row::{InteractionRow, RollupRow, SeenRow, StrandRow};
-use acquaint_storage::{GroupId, Key, Order, codec};
+use acquaint_storage::{Family, GroupId, Key, KeyRange, codec};
 use acquaint_testing::without_sequences;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
@@ -139,19 +139,18 @@ pub(super) fn state_as(
     show: impl Fn(&Key, &[u8]) -> Option<String>,
 ) -> BTreeMap<String, String> {
     let mut rows = BTreeMap::new();
-    let view = node.local.store().view();
-    for group in node.local.slot_map().groups() {
-        for range in node.local.slot_map().ranges(group) {
-            view.for_each(&range, Order::Ascending, |key, value| {
-                let key = Key::decode(key).unwrap();
-                if let Some(value) = show(&key, value) {
-                    rows.insert(without_sequences(&key.to_string()), value);
-                }
-                ControlFlow::Continue(())
-            })
-            .unwrap();
+    let visit = |key: &[u8], value: &[u8]| {
+        if KeyRange::replicated().place_of(key).is_gt() {
+            return ControlFlow::Break(());
         }
-    }
+        let key = Key::decode(key).unwrap();
+        if let Some(value) = show(&key, value) {
+            rows.insert(without_sequences(&key.to_string()), value);
+        }
+        ControlFlow::Continue(())
+    };
+    // Which parts of a head or a vertex have spilled depends on its history.
+    node.local.store().inspect(Family::Data, &[], visit).unwrap();
     rows
 }
 

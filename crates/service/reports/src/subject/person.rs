@@ -19,7 +19,7 @@ use acquaint_identity::{
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
-use acquaint_storage::{KeyRange, Order, Read, Slot};
+use acquaint_storage::{Anchor, KeyRange, Order, Read, Slot};
 
 use super::elsewhere::Elsewhere;
 use crate::export::chunks::Chunks;
@@ -163,10 +163,19 @@ impl Person {
             all.push(part);
             check_count("revoked strands", all.len())
         };
-        (0..Slot::COUNT).filter_map(Slot::new).try_for_each(|slot| {
-            let strands = KeyRange::workspace_strands(slot, context.workspace.id);
-            for_each_row(context, &strands, &mut add)
-        })
+        for slot in (0..Slot::COUNT).filter_map(Slot::new) {
+            let mut after = None;
+            loop {
+                let heads = KeyRange::heads(slot, context.workspace.id);
+                let page = Anchor::strands_in(heads, after, ROWS, &context.view)?;
+                after = page.get(ROWS - 1).map(|(anchor, strand, _)| (*anchor, *strand));
+                page.into_iter().try_for_each(|(.., row)| add(row))?;
+                if after.is_none() {
+                    break;
+                }
+            }
+        }
+        Ok(())
     }
 }
 

@@ -18,8 +18,8 @@ use acquaint_identity::{
     ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source, Statement,
 };
 use acquaint_profile::{IdentifierId, Interaction, MessageId, StrandId, Strength, Timestamp};
-use acquaint_storage::row::{InteractionRow, StrandRow};
-use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
+use acquaint_storage::row::InteractionRow;
+use acquaint_storage::{Key, Order, Read, Slot};
 
 use super::gaps::Gaps;
 use crate::export::chunks::Ended;
@@ -221,8 +221,8 @@ impl Inputs {
         let mut next = BTreeSet::from_iter(members().map(|member| member.vertex));
         // A large revoked source is not read to its end, but its strands under own anchors are.
         for identifier in members().flat_map(|member| &member.identifiers) {
-            let range = KeyRange::strands(context.workspace.id, &IdentifierId(identifier.id.0));
-            for (_, row) in context.view.scan::<StrandRow>(&range, Order::Ascending, STRANDS_MAX)? {
+            let anchor = context.anchor(IdentifierId(identifier.id.0));
+            for (_, row) in anchor.strands(None, STRANDS_MAX, &context.view)? {
                 for evidence in row.sources.values() {
                     self.add_strand(place_of(evidence), evidence.identifiers.clone())?;
                 }
@@ -322,10 +322,8 @@ fn identifiers(
     context: &ReadContext<'_>,
     (anchor, strand): Place,
 ) -> Result<Vec<EvidenceIdentifier>, Error> {
-    let workspace = context.workspace.id;
-    let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
-    let evidence =
-        context.view.get::<StrandRow>(&key)?.and_then(|row| row.sources.into_values().next());
+    let row = context.anchor(anchor).strand(strand, &context.view)?;
+    let evidence = row.and_then(|row| row.sources.into_values().next());
     Ok(evidence.map(|evidence| evidence.identifiers).unwrap_or_default())
 }
 

@@ -6,8 +6,8 @@
 
 use acquaint_replica::rollups::reading_of;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Edit, RevokeStatements};
-use acquaint_storage::row::{RefoldsRow, RevokedScope, SeenRow};
-use acquaint_storage::{Key, Read, Slot};
+use acquaint_storage::row::{RefoldsRow, RevokedScope};
+use acquaint_storage::{Anchor, Key, Read};
 
 use super::group_build::{GroupBuild, Stage};
 use super::messages::Messages;
@@ -134,21 +134,14 @@ fn carry_over_interactions(
 /// Adds the dedup mark of an erased message. The smallest strand of an id has the key without one.
 fn add_tombstone(group: &mut GroupBuild<'_>, tombstone: Tombstone) -> Result<(), Error> {
     let Tombstone { place, message, row } = tombstone;
-    let key = |strand| Key::Seen {
-        slot: Slot::of(&place.anchor),
-        workspace: place.workspace,
-        anchor: place.anchor,
-        message,
-        strand,
-    };
-    let Some(first) = group.batch.get::<SeenRow>(&key(None))? else {
-        group.batch.put(&key(None), &row);
-        return Ok(());
+    let (anchor, batch) = (Anchor::new(place.workspace, place.anchor), &mut group.batch);
+    let Some(first) = anchor.mark((message, None), batch)? else {
+        return Ok(anchor.put_mark((message, None), row, batch)?);
     };
     if first.strand != row.strand {
         let (front, behind) = row.share_id(first);
-        group.batch.put(&key(None), &front);
-        group.batch.put(&key(Some(behind.strand)), &behind);
+        anchor.put_mark((message, None), front, batch)?;
+        anchor.put_mark((message, Some(behind.strand)), behind, batch)?;
     }
     Ok(())
 }

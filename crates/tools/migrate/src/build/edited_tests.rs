@@ -11,11 +11,10 @@ use acquaint_profile::{
     strand_id,
 };
 use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
-use acquaint_storage::row::{
-    EntryRow, InteractionRow, PayloadRow, PositionRow, StrandRow, WorkspaceRow,
-};
+use acquaint_storage::row::{EntryRow, InteractionRow, PayloadRow, PositionRow, WorkspaceRow};
 use acquaint_storage::{
-    GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot, Store, StoreOptions,
+    Anchor, GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Read, Slot, Store,
+    StoreOptions,
 };
 use rocksdb::{DB, Options};
 use serde::Serialize;
@@ -132,9 +131,7 @@ fn a_message_stays_revoked_in_a_strand_beyond_the_limit_of_a_revocation() {
 
     let store = edited.sample.new_store("new");
     edited.sample.build(&store).unwrap();
-    let slot = Slot::of(anchor);
-    let key = Key::Strand { slot, workspace: *workspace, anchor: *anchor, strand: *strand };
-    let strand: StrandRow = store.view().get(&key).unwrap().unwrap();
+    let strand = Anchor::new(*workspace, *anchor).strand(*strand, &store.view()).unwrap().unwrap();
     let names = &strand.sources[&interaction.source].first_names;
     assert!(names.contains_key("ada") && !names.contains_key("mallory"), "{names:?}");
 }

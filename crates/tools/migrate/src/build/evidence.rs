@@ -5,8 +5,8 @@
 use acquaint_identity::Evidence;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
-use acquaint_storage::row::{Causes, FeedPosition, StrandRow};
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, Slot};
+use acquaint_storage::row::{Causes, FeedPosition};
+use acquaint_storage::{Anchor, GroupId, Key, KeyRange, Slot};
 
 use super::group_build::{GroupBuild, Stage};
 use super::identity::{finish_work, for_workspaces};
@@ -57,23 +57,20 @@ fn next_page(
     while page.len() < PAGE_STRANDS
         && let Some(slot) = Slot::new(group.at.next as u16)
     {
-        let mut range = KeyRange::slot_strands(slot);
-        if !group.at.after.is_empty() {
-            range = range.after(&Key::decode(&group.at.after)?);
-        }
+        let after = Some(&group.at.after).filter(|key| !key.is_empty());
+        let after = after.map(|key| Key::decode(key)).transpose()?;
+        let after = after.as_ref().and_then(Anchor::of_strand_key);
         let wanted = PAGE_STRANDS - page.len();
-        let strands = view.scan::<StrandRow>(&range, Order::Ascending, wanted)?;
-        match strands.last() {
-            Some((last, _)) if strands.len() == wanted => group.at.after = last.encode(),
-            _ => {
+        let strands = Anchor::strands_in(KeyRange::slot_heads(slot), after, wanted, &view)?;
+        match strands.get(wanted - 1) {
+            Some((anchor, last, _)) => group.at.after = anchor.strand_key(*last).encode(),
+            None => {
                 group.go_on_with(group.at.next + 1);
                 slots.add(1);
             }
         }
-        for (key, strand) in strands {
-            if let Key::Strand { workspace, .. } = key
-                && build.workspace(workspace)?.identity_group == group.id
-            {
+        for (Anchor { workspace, .. }, _, strand) in strands {
+            if build.workspace(workspace)?.identity_group == group.id {
                 let all = strand.sources.into_values().filter(|evidence| !evidence.is_empty());
                 page.extend(all.map(|evidence| (workspace, evidence)));
             }

@@ -18,7 +18,7 @@ use acquaint_profile::{
 use acquaint_replica::{FIRST_EPOCH, Workspaces};
 use acquaint_storage::command::{IngestMessage, RegistryCommand};
 use acquaint_storage::row::{AccessRight, IdentityRow, InteractionRow, SeenRow, WorkspaceRow};
-use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Order, Read, Slot};
+use acquaint_storage::{Anchor, GroupId, Key, KeyRange, MessageHash, Order, Read};
 use serde::{Deserialize, Serialize};
 
 use super::Build;
@@ -168,16 +168,9 @@ pub(super) fn new_strand(
     old: StrandId,
     message: MessageHash,
 ) -> Result<Option<StrandId>, Error> {
-    let marks = KeyRange::seen(workspace.id, &anchor, message);
-    for (_, seen) in rows.scan::<SeenRow>(&marks, Order::Ascending, usize::MAX)? {
-        let SeenRow { strand, time, row, .. } = seen;
-        let key = Key::Interaction {
-            slot: Slot::of(&anchor),
-            workspace: workspace.id,
-            anchor,
-            time,
-            row,
-        };
+    let anchor = Anchor::new(workspace.id, anchor);
+    for SeenRow { strand, time, row, .. } in anchor.marks(message, usize::MAX, rows)? {
+        let key = anchor.interaction_key((time, row));
         let Some(InteractionRow { interaction, .. }) = rows.get(&key)? else { continue };
         let ids =
             Vec::from_iter(interaction.identifiers.iter().map(|one| one.id(&workspace.secret)));

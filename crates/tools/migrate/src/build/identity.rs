@@ -65,7 +65,7 @@ fn carry_over_rules(group: &mut GroupBuild<'_>, workspace: &Workspace) -> Result
             rows.push((RowKey::Rules { epoch }, Some(rules::living(workspace, old)?.into())));
         }
     }
-    inputs(group.id, workspace.id).write(rows, &mut group.batch);
+    inputs(group.id, workspace.id).write(Vec::new(), rows, &mut group.batch);
     Ok(())
 }
 
@@ -88,7 +88,7 @@ fn carry_over_facts(group: &mut GroupBuild<'_>, workspace: &Workspace) -> Result
 /// Writes the row of a fact from which no other row follows.
 pub(super) fn write_fact(group: &mut GroupBuild<'_>, workspace: WorkspaceId, row: FactRow) {
     let key = RowKey::Fact { fact: row.fact.id };
-    inputs(group.id, workspace).write([(key, Some(row.into()))], &mut group.batch);
+    inputs(group.id, workspace).write(Vec::new(), vec![(key, Some(row.into()))], &mut group.batch);
 }
 
 /// States a fact that the old release has accepted, or may have.

@@ -9,10 +9,9 @@ use std::process::Command;
 
 use acquaint_config::Config;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_storage::row::{AuditRow, SeenRow};
+use acquaint_storage::row::AuditRow;
 use acquaint_storage::{
-    AuditClass, GroupId, Key, KeyRange, Order, Read, Slot, SlotMap, StateDigest, Store,
-    StoreOptions,
+    Anchor, AuditClass, GroupId, Key, Slot, SlotMap, StateDigest, Store, StoreOptions,
 };
 use parking_lot::Mutex;
 use tempfile::TempDir;
@@ -135,10 +134,9 @@ fn tombstones_stay() {
         let mut tombstones = 0;
         for slot in 0..Slot::COUNT {
             let checked = old.tombstones(slot, |one| {
-                let marks = KeyRange::seen(one.place.workspace, &one.place.anchor, one.message);
-                let marks = store.view().scan::<SeenRow>(&marks, Order::Ascending, 16)?;
-                let own = marks.iter().find(|(_, mark)| mark.strand == one.row.strand);
-                assert_eq!(own.map(|(_, mark)| mark.time), Some(Timestamp::MIN));
+                let anchor = Anchor::new(one.place.workspace, one.place.anchor);
+                let own = anchor.mark_in(one.message, one.row.strand, &store.view())?;
+                assert_eq!(own.map(|mark| mark.time), Some(Timestamp::MIN));
                 tombstones += 1;
                 Ok(())
             });

@@ -4,9 +4,8 @@
 
 use acquaint_customer_view::ReadContext;
 use acquaint_ingest::CopyCursor;
-use acquaint_profile::IdentifierId;
-use acquaint_storage::row::StrandRow;
-use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
+use acquaint_profile::{IdentifierId, StrandId};
+use acquaint_storage::{Anchor, KeyRange, Slot};
 
 use super::Settling;
 use super::changes::{Change, ChangesFile, Kind};
@@ -20,7 +19,7 @@ const PAGE_STRANDS: usize = 4_096;
 struct Anchors {
     slot: u16,
     /// The last strand that was read in the slot, with its anchor.
-    after: Option<(Key, IdentifierId)>,
+    after: Option<(Anchor, StrandId)>,
 }
 
 impl Anchors {
@@ -29,14 +28,12 @@ impl Anchors {
         let mut addresses = Vec::new();
         let mut room = PAGE_STRANDS;
         while let Some(slot) = Slot::new(self.slot).filter(|_| room > 0) {
-            let all = KeyRange::workspace_strands(slot, context.workspace.id);
-            let range = self.after.iter().map(|(key, _)| key).fold(all, KeyRange::after);
-            let page = context.view.scan::<StrandRow>(&range, Order::Ascending, room)?;
+            let heads = KeyRange::heads(slot, context.workspace.id);
+            let page = Anchor::strands_in(heads, self.after, room, &context.view)?;
             room -= page.len();
-            for (key, row) in page {
-                let Key::Strand { anchor, .. } = key else { continue };
+            for (stored @ Anchor { id: anchor, .. }, strand, row) in page {
                 let is_new =
-                    self.after.replace((key, anchor)).is_none_or(|(_, last)| last != anchor);
+                    self.after.replace((stored, strand)).is_none_or(|(last, _)| last != stored);
                 let mut identifiers = row.sources.values().flat_map(|one| &one.identifiers);
                 // A revoked strand has no evidence, and its opt-outs hold all the same.
                 let own = identifiers.find(|one| one.id.0 == anchor.0);

@@ -17,7 +17,7 @@ use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, Interaction, Monoid, Rollup, WorkspaceId};
 use acquaint_storage::row::{InteractionRow, NotableRow, ReadingRow, RefoldSumsRow, RollupRow};
 use acquaint_storage::{
-    Batch, Error, InteractionId, Key, KeyRange, Read, RollupId, RollupUpdate, Slot, codec,
+    Anchor, Batch, Error, InteractionId, Key, KeyRange, Read, RollupId, RollupUpdate, Slot, codec,
 };
 
 use super::page::Page;
@@ -70,7 +70,7 @@ pub(super) fn refold(
             }
             sums.last = Some((time, id, row.strand));
             let own = add(&mut sums, &row.interaction, &rules);
-            let at = (workspace, anchor, id);
+            let at = (Anchor::new(workspace, anchor), id);
             let things = notable::replace(at, &row.interaction, own.as_ref(), batch)?;
             page.note_things(things);
             page.note(anchor, row.strand, time.day());

@@ -12,7 +12,7 @@ use acquaint_consensus::At;
 use acquaint_profile::{IdentifierId, Monoid, Rollup, StrandId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, ChangeHold, HoldChange};
 use acquaint_storage::row::{Hold, RefoldsRow, RollupRow, Selection, Sweep};
-use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, RollupId, RollupUpdate};
+use acquaint_storage::{Batch, Error, Key, RollupId, RollupUpdate};
 
 use super::page::Page;
 use super::revised::{self, Strand};
@@ -109,13 +109,11 @@ fn vacate(
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<Vec<StrandId>, Error> {
-    let range = KeyRange::strands(workspace, &anchor);
+    let stored = acquaint_storage::Anchor::new(workspace, anchor);
     let mut strands = Vec::new();
-    for (key, _) in batch.scan_bytes(&range, Order::Ascending, Hold::STRANDS_MAX)? {
-        if let Key::Strand { strand, .. } = Key::decode(&key)? {
-            Strand { workspace, anchor, strand }.suspend(output, batch)?;
-            strands.push(strand);
-        }
+    for (strand, _) in stored.strands(None, Hold::STRANDS_MAX, batch)? {
+        Strand { workspace, anchor, strand }.suspend(output, batch)?;
+        strands.push(strand);
     }
     if !strands.is_empty() {
         let total = RollupId { workspace, anchor, day: None };

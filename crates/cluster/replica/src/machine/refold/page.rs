@@ -39,6 +39,16 @@ impl Page {
         rows.into_iter().map(|(key, row)| Ok((Key::decode(&key)?, row))).collect()
     }
 
+    /// The first entries of a table that may be in heads. `read` gets their number.
+    pub(super) fn take<T>(
+        &mut self,
+        read: impl FnOnce(usize) -> Result<Vec<T>, Error>,
+    ) -> Result<Vec<T>, Error> {
+        let entries = read(SCAN_ROWS)?;
+        self.cost += 1 + entries.len();
+        Ok(entries)
+    }
+
     /// The row that a scanned index refers to.
     pub(super) fn get<T: Stored>(
         &mut self,

@@ -13,9 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_consensus::At;
 use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
-use acquaint_storage::row::{InteractionRow, SeenRow, StoredBytesRow, StrandRow};
+use acquaint_storage::row::{InteractionRow, SeenRow, StoredBytesRow};
 use acquaint_storage::{
-    Batch, Error, InteractionId, Key, KeyRange, MessageHash, Order, Read, RollupId, Slot, codec,
+    Anchor, Batch, Error, InteractionId, Key, KeyRange, MessageHash, Order, Read, RollupId, Slot,
+    codec,
 };
 
 use super::page::Page;
@@ -87,8 +88,8 @@ fn edit(
     page: &mut Page,
     batch: &mut Batch<'_>,
 ) -> Result<Option<InteractionRow>, Error> {
-    let slot = Slot::of(&anchor);
-    let key = Key::Interaction { slot, workspace, anchor, time, row };
+    let anchor = Anchor::new(workspace, anchor);
+    let key = anchor.interaction_key((time, row));
     if let Edit::Unmark(run) = edit {
         change_mark(workspace, &key, |stored| stored.remove_import_run(run), batch)?;
         return Ok(None);
@@ -105,22 +106,10 @@ fn edit(
         new_bytes = batch.put_measured(&key, &*new);
     } else {
         batch.delete(&key);
-        batch.delete(&Key::StrandInteraction {
-            slot,
-            workspace,
-            anchor,
-            strand: old.strand,
-            time,
-            row,
-        });
-        page.note_things(notable::replace(
-            (workspace, anchor, row),
-            &old.interaction,
-            None,
-            batch,
-        )?);
+        anchor.remove_from_strand(old.strand, (time, row), batch)?;
+        page.note_things(notable::replace((anchor, row), &old.interaction, None, batch)?);
         let message = MessageHash::of(old.interaction.message_id.as_str());
-        let at = MessageAt { workspace, anchor, message };
+        let at = MessageAt { anchor, message };
         match edit {
             Edit::Withdraw => at.forget(old.strand, batch)?,
             _ => revise_seen(at, &old, edit == Edit::Erase, batch)?,
@@ -176,13 +165,13 @@ fn revise_seen(
     is_kept: bool,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
-    for key in [at.key(None), at.key(Some(old.strand))] {
-        match batch.get::<SeenRow>(&key)?.filter(|seen| seen.strand == old.strand) {
+    for strand in [None, Some(old.strand)] {
+        match at.get(strand, batch)?.filter(|seen| seen.strand == old.strand) {
             // The first mark of a reused id leads to the others.
             Some(seen) if is_kept || seen.reused => {
-                batch.put(&key, &SeenRow { time: Timestamp::MIN, ..seen });
+                at.put(strand, SeenRow { time: Timestamp::MIN, ..seen }, batch)?;
             }
-            Some(_) => batch.delete(&key),
+            Some(_) => at.delete(strand, batch)?,
             None => {}
         }
     }
@@ -194,11 +183,12 @@ fn delete_empty_rows(
     StrandPlace { anchor, strand }: StrandPlace,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
-    let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
-    if batch.get::<StrandRow>(&key)?.is_some_and(|row| row.sources.is_empty()) {
-        batch.delete(&key);
-        if is_empty(&KeyRange::strands(workspace, &anchor), batch)? {
-            RollupId { workspace, anchor, day: None }.delete(batch)?;
+    let anchor = Anchor::new(workspace, anchor);
+    if anchor.strand(strand, batch)?.is_some_and(|row| row.sources.is_empty()) {
+        anchor.delete_strand(strand, batch)?;
+        if anchor.strands(None, 1, batch)?.is_empty() {
+            RollupId::of(anchor, None).delete(batch)?;
+            anchor.unspill_empty_tables(batch)?;
         }
     }
     Ok(())

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use acquaint_identity::{Contribution, Evidence, Source};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_storage::row::{InteractionRow, RefoldsRow, Selection, StrandRow, Sweep};
-use acquaint_storage::{Batch, Error, Key, KeyRange, Read, Slot};
+use acquaint_storage::row::{InteractionRow, RefoldsRow, Selection, Sweep};
+use acquaint_storage::{Anchor, Batch, Error, Key, Order, Read, Span};
 
 use super::anchor;
 use super::page::Page;
@@ -103,19 +103,18 @@ impl Strand {
         page: &mut Page,
         batch: &Batch<'_>,
     ) -> Result<bool, Error> {
-        let Self { workspace, anchor, strand } = self;
-        let mut range =
-            KeyRange::strand_interactions_between(workspace, &anchor, &strand, None, None);
+        let anchor = self.stored_anchor();
         while !page.is_full() {
-            if let Some(after) = after {
-                range = range.after(&Key::decode(after)?);
-            }
-            let places = page.scan(&range, batch)?;
-            let Some((last, _)) = places.last() else { return Ok(true) };
-            *after = Some(last.encode());
-            for (place, _) in places {
-                let Key::StrandInteraction { slot, time, row, .. } = place else { continue };
-                let key = Key::Interaction { slot, workspace, anchor, time, row };
+            let rest = match after.as_deref().map(Key::decode).transpose()? {
+                Some(Key::Interaction { time, row, .. }) => Span::ALL.after((time, row)),
+                _ => Span::ALL,
+            };
+            let places = page.take(|limit| {
+                anchor.positions(Some(self.strand), rest, Order::Ascending, limit, batch)
+            })?;
+            let Some(last) = places.last() else { return Ok(true) };
+            *after = Some(anchor.interaction_key(*last).encode());
+            for key in places.into_iter().map(|place| anchor.interaction_key(place)) {
                 let Some(row) = page.get::<InteractionRow>(&key, batch)? else { continue };
                 let sum = self.sum(sums, &row.interaction.source);
                 if row.is_evidence() {
@@ -129,14 +128,13 @@ impl Strand {
     /// Retracts the evidence. The row keeps the identifiers, so a refold can give it back to the
     /// messages that stay.
     pub(super) fn suspend(self, output: &mut Output, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let Some(row) = batch.get::<StrandRow>(&self.key())? else { return Ok(()) };
+        let Some(row) = self.stored_anchor().strand(self.strand, batch)? else { return Ok(()) };
         let empty = row.sources.keys().map(|source| (source.clone(), self.no_evidence(source)));
         self.replace(&mut empty.collect(), output, batch)
     }
 
-    fn key(self) -> Key {
-        let Self { workspace, anchor, strand } = self;
-        Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand }
+    fn stored_anchor(self) -> Anchor {
+        Anchor::new(self.workspace, self.anchor)
     }
 
     /// Replaces the evidence that differs with its next revision. A retraction has ids only.
@@ -146,8 +144,8 @@ impl Strand {
         output: &mut Output,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        let key = self.key();
-        let Some(mut row) = batch.get::<StrandRow>(&key)? else { return Ok(()) };
+        let anchor = self.stored_anchor();
+        let Some(mut row) = anchor.strand(self.strand, batch)? else { return Ok(()) };
         for (source, old) in std::mem::take(&mut row.sources) {
             let mut new = match sums.remove(&source) {
                 Some(sum) => Evidence { identifiers: old.identifiers.clone(), ..sum },
@@ -162,7 +160,6 @@ impl Strand {
                 row.sources.insert(source, new);
             }
         }
-        batch.put(&key, &row);
-        Ok(())
+        anchor.put_strand(self.strand, row, batch)
     }
 }

@@ -1,9 +1,9 @@
 //! The search for the anchors of a workspace that need a refold, in the order of their keys.
 
+use acquaint_profile::StrandId;
 use acquaint_profile::reading::Aliases;
-use acquaint_profile::{Day, StrandId};
-use acquaint_storage::row::{RollupRow, Selection, StrandRow, Sweep};
-use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
+use acquaint_storage::row::{Head, RollupRow, Selection, Sweep};
+use acquaint_storage::{Anchor, Batch, Error, Key, KeyRange, Slot, codec};
 
 use super::page::Page;
 
@@ -32,41 +32,76 @@ pub(super) fn search(
     page: &mut Page,
     batch: &Batch<'_>,
 ) -> Result<(), Error> {
-    let workspace = sweep.workspace;
-    let mut range = match sweep.selection {
-        Selection::Source(_) => KeyRange::workspace_strands(slot, workspace),
-        _ => KeyRange::workspace_rollups(slot, workspace),
-    };
-    if let Some(after) = sweep.after.take() {
-        range = range.after(&Key::decode(&after)?);
-    }
-    let rows = page.scan(&range, batch)?;
-    if rows.is_empty() {
-        sweep.slot += 1;
-    }
-    for (key, row) in rows {
-        // A selected anchor has the last key that it can have, so it is refolded once.
-        let selected = match (&key, &sweep.selection) {
-            (&Key::Strand { anchor, .. }, Selection::Source(scope)) => {
-                let last = Key::Strand { slot, workspace, anchor, strand: StrandId([u8::MAX; 16]) };
-                let row: StrandRow = codec::decode(&row)?;
-                row.sources.contains_key(scope.source()).then_some((anchor, last))
-            }
-            (&Key::Rollup { anchor, .. }, selection) => {
-                let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
-                let is_selected = match selection {
-                    Selection::OptOuts => known.may_have_opt_out(&codec::decode(&row)?),
-                    _ => true,
-                };
-                is_selected.then_some((anchor, last))
-            }
-            _ => None,
-        };
-        sweep.anchor = selected.as_ref().map(|(anchor, _)| *anchor);
-        sweep.after = Some(selected.map_or(key, |(_, last)| last).encode());
-        if sweep.anchor.is_some() || page.is_full() {
-            break;
+    let heads = KeyRange::heads(slot, sweep.workspace);
+    let after = sweep.after.take().map(|after| Key::decode(&after)).transpose()?;
+    let examined = match &sweep.selection {
+        Selection::Source(scope) => by_source(scope.source(), heads, after, page, batch)?,
+        selection => {
+            let is_selected = |total: &RollupRow| {
+                *selection != Selection::OptOuts || known.may_have_opt_out(total)
+            };
+            by_total(is_selected, heads, after, page, batch)?
         }
+    };
+    match examined {
+        Some(Examined { last, selected }) => {
+            sweep.anchor = selected.map(|anchor| anchor.id);
+            sweep.after = Some(last.encode());
+        }
+        None => sweep.slot += 1,
     }
     Ok(())
+}
+
+/// The end of one step of a search.
+struct Examined {
+    /// The key after which the search goes on.
+    last: Key,
+    /// The anchor at which it has stopped.
+    selected: Option<Anchor>,
+}
+
+/// Looks for a strand with evidence of a source. There is no result at the end of the slot.
+fn by_source(
+    source: &str,
+    heads: KeyRange,
+    after: Option<Key>,
+    page: &mut Page,
+    batch: &Batch<'_>,
+) -> Result<Option<Examined>, Error> {
+    let after = after.as_ref().and_then(Anchor::of_strand_key);
+    let strands = page.take(|limit| Anchor::strands_in(heads, after, limit, batch))?;
+    Ok(match strands.iter().find(|(.., row)| row.sources.contains_key(source)) {
+        // A selected anchor has the last key that it can have, so it is refolded once.
+        Some(&(anchor, ..)) => Some(Examined {
+            last: anchor.strand_key(StrandId([u8::MAX; 16])),
+            selected: Some(anchor),
+        }),
+        None => strands.last().map(|(anchor, strand, _)| Examined {
+            last: anchor.strand_key(*strand),
+            selected: None,
+        }),
+    })
+}
+
+/// The same for a total of some kind.
+fn by_total(
+    is_selected: impl Fn(&RollupRow) -> bool,
+    heads: KeyRange,
+    after: Option<Key>,
+    page: &mut Page,
+    batch: &Batch<'_>,
+) -> Result<Option<Examined>, Error> {
+    let mut examined = None;
+    for (key, head) in page.scan(&after.iter().fold(heads, KeyRange::after), batch)? {
+        let Key::Head { workspace, anchor, .. } = key else { continue };
+        if codec::decode::<Head>(&head)?.total().is_some_and(&is_selected) {
+            return Ok(Some(Examined {
+                last: key,
+                selected: Some(Anchor::new(workspace, anchor)),
+            }));
+        }
+        examined = Some(Examined { last: key, selected: None });
+    }
+    Ok(examined)
 }

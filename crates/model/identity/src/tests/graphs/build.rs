@@ -2,13 +2,14 @@
 //! everything at once.
 
 use std::convert::Infallible;
+use std::sync::Arc;
 
 use crate::tests::graphs::random::Random;
 use crate::tests::graphs::seeds::each_seed;
 use crate::tests::{World, difference, from_scratch, other_keys};
 use crate::{
-    BuildCursor, Effects, EpochBuild, Evidence, Fact, FactId, Memory, Reader, RowKey, RowPrefix,
-    RowValue, Rules, Statement, Undo,
+    BuildCursor, Effects, EpochBuild, Evidence, Fact, FactId, KeyId, Memory, Reader, RowKey,
+    RowPrefix, RowValue, Rules, Statement, Undo, Vertex,
 };
 
 /// The limit of steps of a small graph.
@@ -23,19 +24,31 @@ struct Beside<'a> {
 impl Reader for Beside<'_> {
     type Error = Infallible;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
-        let rows = if key.is_input() { self.inputs } else { self.derived };
-        rows.get(key)
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Infallible> {
+        self.derived.vertex(vertex)
     }
 
-    fn scan(
+    fn vertices_from(
+        &self,
+        first: KeyId,
+        limit: usize,
+    ) -> Result<Vec<(KeyId, Arc<Vertex>)>, Infallible> {
+        self.derived.vertices_from(first, limit)
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
+        let rows = if key.is_input() { self.inputs } else { self.derived };
+        rows.loose_row(key)
+    }
+
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, Infallible> {
         let rows = if prefix.is_input() { self.inputs } else { self.derived };
-        rows.scan(prefix, after, limit)
+        rows.loose_range(prefix, after, limit)
     }
 }
 
@@ -98,8 +111,10 @@ impl Twins {
     fn switched(&self) -> World {
         let mut world = World::new(self.building.rules.clone());
         let inputs = self.serving.memory.rows().filter(|(key, _)| key.is_input());
-        let rows = inputs.chain(self.building.memory.rows());
+        let rows = inputs.chain(self.building.memory.all_loose_rows());
+        let vertices = self.building.memory.all_vertices();
         world.memory.apply(Effects {
+            vertices: vertices.map(|(id, record)| (*id, Some(Arc::clone(record)))).collect(),
             writes: rows.map(|(key, value)| (*key, Some(value.clone()))).collect(),
             ..Effects::default()
         });

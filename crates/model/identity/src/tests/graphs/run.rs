@@ -40,8 +40,8 @@ pub(crate) fn run(script: &Script) -> Result<World, String> {
     attacks::check(script, &told.generous(), &told.world)?;
     told.world.rules = told.generous();
     let again = told.world.resolver().observe(&told.evidence).unwrap();
-    if !again.writes.is_empty() || !again.changes.is_empty() {
-        return Err(format!("what is known writes {:?}", again.writes));
+    if !again.vertices.is_empty() || !again.writes.is_empty() || !again.changes.is_empty() {
+        return Err(format!("what is known has the effects {again:?}"));
     }
     match unsettled(&told.world) {
         Some(row) => Err(format!("at the end: {row}")),

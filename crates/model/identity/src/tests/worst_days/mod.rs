@@ -15,12 +15,13 @@ mod million;
 
 use std::cell::Cell;
 use std::convert::Infallible;
+use std::sync::Arc;
 
 use crate::tests::graphs::everybody_is_found;
 use crate::tests::{World, difference, from_scratch, rules, vertex};
 use crate::{
     Effects, Evidence, Fact, FactId, IDENTIFIERS_SHOWN_MAX, KeyId, Lookup, Memory, Rank, Reader,
-    Resolver, RowKey, RowPrefix, RowValue, Rules, Undo,
+    Resolver, RowKey, RowPrefix, RowValue, Rules, Undo, Vertex,
 };
 
 /// The limit of evidence that is also computed at once. With more, one command would have too many
@@ -39,7 +40,7 @@ fn size(small: u32, full: u32) -> u32 {
     }
 }
 
-/// A reader that counts rows.
+/// A reader that counts records.
 struct Counting<'a> {
     memory: &'a Memory,
     rows: Cell<u64>,
@@ -48,18 +49,31 @@ struct Counting<'a> {
 impl Reader for Counting<'_> {
     type Error = Infallible;
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
+    fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Infallible> {
         self.rows.set(self.rows.get() + 1);
-        self.memory.get(key)
+        self.memory.vertex(vertex)
     }
 
-    fn scan(
+    fn vertices_from(
+        &self,
+        first: KeyId,
+        limit: usize,
+    ) -> Result<Vec<(KeyId, Arc<Vertex>)>, Infallible> {
+        self.memory.vertices_from(first, limit)
+    }
+
+    fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
+        self.rows.set(self.rows.get() + 1);
+        self.memory.loose_row(key)
+    }
+
+    fn loose_range(
         &self,
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, Infallible> {
-        let rows = self.memory.scan(prefix, after, limit)?;
+        let rows = self.memory.loose_range(prefix, after, limit)?;
         self.rows.set(self.rows.get() + 1 + rows.len() as u64);
         Ok(rows)
     }
@@ -78,11 +92,13 @@ struct Cost {
 
 impl Cost {
     fn add(&mut self, read: u64, effects: &Effects) {
-        let bytes = effects.writes.iter().map(encoded).sum();
+        let vertices = effects.vertices.iter().map(encoded);
+        let bytes = effects.writes.iter().map(encoded).chain(vertices).sum();
+        let written = effects.writes.len() + effects.vertices.len();
         self.commands += 1;
         self.read += read;
         self.read_max = self.read_max.max(read);
-        self.written_max = self.written_max.max(effects.writes.len() as u64);
+        self.written_max = self.written_max.max(written as u64);
         self.bytes_max = self.bytes_max.max(bytes);
     }
 
@@ -92,7 +108,7 @@ impl Cost {
     }
 }
 
-fn encoded(row: &(RowKey, Option<RowValue>)) -> u64 {
+fn encoded(row: &impl serde::Serialize) -> u64 {
     let bytes = bincode::serde::encode_to_vec(row, bincode::config::standard()).unwrap();
     bytes.len() as u64
 }

@@ -12,16 +12,16 @@
 //!   writes neither.
 //! - The division depends on the traits, preferences, groups and the ledgers alone. Equal rollups
 //!   therefore have equal rows, whatever the order of their interactions.
-//! - The main row is written whenever the overflow row is, so its footprint covers both.
+//! - The head has the main rows of the total and of the latest day. All others are loose.
 //! - The limits here are a part of the stored format: replicas must divide alike.
 
-use std::{cmp::Reverse, mem};
+use std::{cmp::Reverse, mem, ops::RangeInclusive};
 
 use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, WorkspaceId};
 
-use crate::row::RollupRow;
-use crate::{Batch, Error, Key, Read, Slot, View, codec};
+use crate::row::{Head, RollupRow};
+use crate::{Anchor, Batch, Error, Key, KeyRange, Order, Read, Slot, View, codec};
 
 /// The encoded size of traits, preferences, groups and ledger up to which a rollup has one row.
 const UNDIVIDED_BYTES_MAX: usize = 4 << 10;
@@ -44,9 +44,62 @@ pub struct RollupId {
     pub day: Option<Day>,
 }
 
+impl Anchor {
+    /// Whether each anchor has a total.
+    pub fn have_totals(anchors: &[Self], view: &View<'_>) -> Result<Vec<bool>, Error> {
+        let keys = Vec::from_iter(anchors.iter().map(|anchor| anchor.head_key()));
+        let found = view.multi_get_bytes(&keys, |head| {
+            view.pass(head);
+            Head::has_total(head)
+        })?;
+        Ok(found.into_iter().map(Option::unwrap_or_default).collect())
+    }
+
+    /// Some parts of the main row of each total, with its stored size. Nothing else is decoded, or
+    /// counts against the budget.
+    pub fn totals(
+        anchors: &[Self],
+        view: &View<'_>,
+        reader: &PartReader,
+    ) -> Result<Vec<Option<(RollupRow, usize)>>, Error> {
+        let keys = Vec::from_iter(anchors.iter().map(|anchor| anchor.head_key()));
+        let totals = view.multi_get_bytes(&keys, |head| {
+            let total = Head::decode_total(head, reader)?;
+            view.refund((head.len() - total.as_ref().map_or(0, |(_, bytes)| *bytes)) as u64);
+            Ok(total)
+        })?;
+        Ok(totals.into_iter().map(Option::flatten).collect())
+    }
+
+    /// The range of the main rows of these days, without the latest day of the anchor.
+    pub fn earlier_days(self, days: &RangeInclusive<Day>) -> KeyRange {
+        KeyRange::rollups_of_days(self.workspace, &self.id, *days.start(), *days.end())
+    }
+
+    /// Its latest day if that is one of these, with the main row and the stored size of that.
+    pub fn last_day_in(
+        self,
+        days: &RangeInclusive<Day>,
+        rows: &impl Read,
+    ) -> Result<Option<(Day, RollupRow, usize)>, Error> {
+        let head = rows.head(self)?;
+        let last = head.last_day.as_ref().filter(|(day, _)| days.contains(day));
+        Ok(last.map(|(day, row)| (*day, row.clone(), codec::body_bytes(row))))
+    }
+}
+
 impl RollupId {
-    /// The key of the main row.
-    pub fn key(self) -> Key {
+    /// The total of an anchor, or its rollup of a day.
+    pub fn of(anchor: Anchor, day: Option<Day>) -> Self {
+        Self { workspace: anchor.workspace, anchor: anchor.id, day }
+    }
+
+    fn owner(self) -> Anchor {
+        Anchor::new(self.workspace, self.anchor)
+    }
+
+    /// The key that the main row has if it is loose.
+    pub(super) fn key(self) -> Key {
         let Self { workspace, anchor, day } = self;
         Key::Rollup { slot: Slot::of(&anchor), workspace, anchor, day }
     }
@@ -65,9 +118,51 @@ impl RollupId {
 
     /// Deletes both rows.
     pub fn delete(self, batch: &mut Batch<'_>) -> Result<(), Error> {
-        for key in [self.key(), self.overflow_key()] {
-            if batch.contains(&key)? {
-                batch.delete(&key);
+        let Some(main) = self.take(batch)? else { return Ok(()) };
+        if main.has_overflow {
+            batch.delete(&self.overflow_key());
+        }
+        let anchor = self.owner();
+        // Taking the total has removed it.
+        let Some(day) = self.day else { return Ok(()) };
+        if batch.head(anchor)?.last_day.as_ref().is_none_or(|(last, _)| *last != day) {
+            batch.delete(&self.key());
+            return Ok(());
+        }
+        // The day before takes its place in the head.
+        let earlier =
+            batch.scan(&anchor.earlier_days(&(Day(0)..=day)), Order::Descending, 1)?.pop();
+        batch.head_mut(anchor)?.last_day = None;
+        if let Some((key @ Key::Rollup { day: Some(day), .. }, row)) = earlier {
+            batch.delete(&key);
+            batch.head_mut(anchor)?.last_day = Some((day, row));
+        }
+        Ok(())
+    }
+
+    /// The main row. One in the head is moved out of it, so it must be put back or deleted.
+    fn take(self, batch: &mut Batch<'_>) -> Result<Option<RollupRow>, Error> {
+        let head = batch.head_mut(self.owner())?;
+        match (self.day, &mut head.last_day) {
+            (None, _) => Ok(head.total.take()),
+            // The day itself stays, since it tells which days are loose.
+            (Some(day), Some((last, row))) if day == *last => Ok(Some(mem::replace(row, empty()))),
+            (Some(day), Some((last, _))) if day < *last => batch.get(&self.key()),
+            (Some(_), _) => Ok(None),
+        }
+    }
+
+    /// Writes the main row.
+    fn put(self, row: RollupRow, batch: &mut Batch<'_>) -> Result<(), Error> {
+        let head = batch.head_mut(self.owner())?;
+        match (self.day, &head.last_day) {
+            (None, _) => head.total = Some(row),
+            (Some(day), Some((last, _))) if day < *last => batch.put(&self.key(), &row),
+            (Some(day), _) => {
+                let former = head.last_day.replace((day, row));
+                if let Some((earlier, row)) = former.filter(|(last, _)| *last < day) {
+                    batch.put(&Self { day: Some(earlier), ..self }.key(), &row);
+                }
             }
         }
         Ok(())
@@ -108,28 +203,31 @@ pub struct RollupUpdate {
     row: RollupRow,
     /// The bytes of the stored overflow row, once `row` includes it.
     overflow: Option<Vec<u8>>,
+    /// Whether a part has changed that the division depends on.
+    may_divide: bool,
 }
 
 impl RollupUpdate {
-    /// Reads the main row. A missing rollup is empty.
-    pub fn begin(id: RollupId, batch: &Batch<'_>) -> Result<Self, Error> {
-        let row = batch.get(&id.key())?.unwrap_or_else(|| RollupRow::new(Rollup::empty(), false));
-        Ok(Self { id, row, overflow: None })
+    /// Takes the main row out of the batch until [`RollupUpdate::write`]. A missing one is empty.
+    pub fn begin(id: RollupId, batch: &mut Batch<'_>) -> Result<Self, Error> {
+        let row = id.take(batch)?.unwrap_or_else(empty);
+        Ok(Self { id, row, overflow: None, may_divide: false })
     }
 
     /// Replaces a rollup, if it is stored.
     pub fn replace(id: RollupId, row: RollupRow, batch: &mut Batch<'_>) -> Result<(), Error> {
-        if batch.contains(&id.key())? {
-            let overflow = batch.get_bytes(&id.overflow_key(), |bytes| Ok(bytes.to_vec()))?;
-            Self { id, row, overflow }.write(batch);
+        if id.take(batch)?.is_none() {
+            return Ok(());
         }
-        Ok(())
+        let overflow = batch.get_bytes(&id.overflow_key(), |bytes| Ok(bytes.to_vec()))?;
+        Self { id, row, overflow, may_divide: true }.write(batch)
     }
 
     /// The sum so far, with all parts that `added` can change. An absent overflow row is
     /// [`Error::MissingRow`].
     pub fn sum_before(&mut self, added: &Rollup, batch: &Batch<'_>) -> Result<&Rollup, Error> {
-        if self.row.has_overflow && can_change_overflow(added) {
+        self.may_divide |= can_change_overflow(added);
+        if self.row.has_overflow && self.may_divide {
             let reader = PartReader::new(Parts::ALL);
             self.overflow = self.id.join(batch, &mut self.row, &reader, <[u8]>::to_vec)?;
         }
@@ -146,26 +244,24 @@ impl RollupUpdate {
     }
 
     /// Writes the main row, and the overflow row if it has changed.
-    pub fn write(mut self, batch: &mut Batch<'_>) {
-        let has_long_ledger = has_long_ledger(&self.row.rollup);
-        if !self.row.has_overflow && self.overflow.is_none() && !has_long_ledger {
-            let whole = codec::encode(&self.row);
-            // Most rows are so small that their parts need not be measured.
-            if whole.len() <= UNDIVIDED_BYTES_MAX {
-                return batch.set_bytes(&self.id.key(), Some(whole));
-            }
-        }
-        if !self.row.has_overflow {
-            let overflow = take_overflow(&mut self.row.rollup)
-                .or_else(|| has_long_ledger.then(|| take_ledger(&mut self.row.rollup)));
+    pub fn write(mut self, batch: &mut Batch<'_>) -> Result<(), Error> {
+        if self.may_divide {
+            debug_assert!(!self.row.has_overflow, "the row is the whole sum");
+            let main = &mut self.row.rollup;
+            let overflow =
+                take_overflow(main).or_else(|| has_long_ledger(main).then(|| take_ledger(main)));
             let overflow = overflow.map(|rollup| codec::encode(&RollupRow::new(rollup, false)));
             self.row.has_overflow = overflow.is_some();
             if overflow != self.overflow {
                 batch.set_bytes(&self.id.overflow_key(), overflow);
             }
         }
-        batch.put(&self.id.key(), &self.row);
+        self.id.put(self.row, batch)
     }
+}
+
+fn empty() -> RollupRow {
+    RollupRow::new(Rollup::empty(), false)
 }
 
 /// Whether a rollup has traits, preferences, groups, orders or answers, or has dropped one.

@@ -1,4 +1,4 @@
-//! The layout against a map of rows: reads, spills, and loads.
+//! The column families together against one map: reads, writes and loads.
 
 #![allow(clippy::unwrap_used)]
 
@@ -7,23 +7,20 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 use acquaint_identity::{KeyId, Rank, RowKey};
-use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
+use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use bytes::Bytes;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use rocksdb::IteratorMode;
 
-use super::Pack;
-use crate::store::engine::{PACKS, family};
 use crate::*;
 
-pub(super) type Model = BTreeMap<Vec<u8>, Vec<u8>>;
-pub(super) type Changes = Vec<(Key, Option<Vec<u8>>)>;
+type Model = BTreeMap<Vec<u8>, Vec<u8>>;
+type Changes = Vec<(Key, Option<Vec<u8>>)>;
 
-pub(super) const ANCHORS: GroupId = GroupId::Anchors(0);
-pub(super) const TABLES: u8 = 12;
+const ANCHORS: GroupId = GroupId::Anchors(0);
+const TABLES: u8 = 12;
 
-pub(super) fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
+fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
     let (slot, workspace) = (Slot::new(u16::from(scope) * 255).unwrap(), WorkspaceId(1));
     let (anchor, vertex, other) = (IdentifierId([id; 16]), KeyId([id; 16]), [number; 16]);
     let (time, row, strand) = (Timestamp(number.into()), InteractionId(other), StrandId(other));
@@ -31,13 +28,11 @@ pub(super) fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
     match table {
         0 => Key::Interaction { slot, workspace, anchor, time, row },
         1 => Key::Seen { slot, workspace, anchor, message: MessageHash(other), strand: None },
-        2 => {
-            Key::Rollup { slot, workspace, anchor, day: u32::from(number).checked_sub(1).map(Day) }
-        }
+        2 => Key::Head { slot, workspace, anchor },
         3 => Key::Strand { slot, workspace, anchor, strand },
         4 => Key::StrandInteraction { slot, workspace, anchor, strand, time, row },
         5 => Key::RollupOverflow { slot, workspace, anchor, day: None },
-        6 => graph(RowKey::Vertex { vertex }),
+        6 => Key::Vertex { group: GroupId::Identity(0), workspace, epoch: 1, vertex },
         7 => graph(RowKey::Link { vertex, rank: Rank(1), neighbour: KeyId(other) }),
         8 => graph(RowKey::Identifier { id: acquaint_identity::IdentifierId(anchor.0) }),
         9 => graph(RowKey::Candidate { vertex, other: KeyId(other) }),
@@ -75,11 +70,11 @@ fn any_range() -> impl Strategy<Value = (KeyRange, bool, usize)> {
     (range, any::<bool>(), prop::sample::select(&[1, 3, usize::MAX][..]))
 }
 
-pub(super) fn options(path: &Path) -> StoreOptions {
+fn options(path: &Path) -> StoreOptions {
     StoreOptions { sync: false, ..StoreOptions::new(path) }
 }
 
-pub(super) fn stage<'a>(store: &'a Store, model: &mut Model, changes: Changes) -> Batch<'a> {
+fn stage<'a>(store: &'a Store, model: &mut Model, changes: Changes) -> Batch<'a> {
     let mut batch = store.batch(ANCHORS);
     for (key, value) in changes {
         model.remove(&key.encode());
@@ -94,7 +89,7 @@ fn every_key() -> Vec<Key> {
     ids.flat_map(|(table, id)| (0..8).map(move |n| key(table, n % 2, id, n / 2))).collect()
 }
 
-pub(super) fn check(rows: &impl Read, model: &Model, ranges: &[(KeyRange, bool, usize)]) {
+fn check(rows: &impl Read, model: &Model, ranges: &[(KeyRange, bool, usize)]) {
     let all = (KeyRange::with_prefix(Vec::new()), true, usize::MAX);
     for (range, is_ascending, limit) in ranges.iter().chain([&all]) {
         let mut wanted: Vec<_> = model.clone().into_iter().collect();
@@ -200,41 +195,6 @@ fn a_cached_history_is_that_of_its_view_and_needs_no_disk() {
     view.limit(ReadBudget { bytes_max: 1_000, memory_only: true, cancelled: None });
     assert!(view.scan_bytes(&range, Order::Ascending, 9).is_err());
     assert_eq!(history(&view, 9).len(), 2);
-}
-
-#[test]
-fn a_small_anchor_is_one_record_and_a_kiosk_keeps_a_small_head() {
-    let directory = tempfile::tempdir().unwrap();
-    let store = Store::open(&options(directory.path())).unwrap();
-    for number in 0..=255 {
-        let changes = (1..=4).map(|table| (key(table, 0, 7, number), Some(vec![number; 50])));
-        stage(&store, &mut Model::new(), changes.collect()).commit().unwrap();
-        assert!(number > 2 || store.count_records().unwrap() == 1);
-    }
-    let mut packs = store.db().iterator_cf(family(store.db(), PACKS).unwrap(), IteratorMode::Start);
-    let (key, record) = packs.next().unwrap().unwrap();
-    let head = Pack::decode(&key, &record).unwrap();
-    assert_eq!(head.rows().map(|row| row.value).collect::<Vec<_>>(), [[0; 50]], "the total");
-    assert_eq!(store.count_records().unwrap(), 4 * 256);
-}
-
-#[test]
-fn a_load_beyond_its_memory_writes_the_records_of_a_batch_and_leaves_no_file() {
-    let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
-    let [written, loaded] =
-        directories.each_ref().map(|one| Store::open(&options(one.path())).unwrap());
-    // The links of one vertex have 5 MB, and those of the next one stay in their pack.
-    let links = (0..=255).map(|number| (key(7, 0, 7, number), Some(vec![number; 20_000])));
-    let small = every_key().into_iter().map(|key| (key, Some(vec![1; 20])));
-    let mut model = Model::new();
-    stage(&written, &mut model, small.chain(links).collect()).commit().unwrap();
-    let files = || loaded.path().read_dir().unwrap().count();
-    let files_before = files();
-
-    load(&loaded, &model).unwrap();
-    check(&loaded.view(), &model, &[]);
-    assert_eq!(loaded.count_records().unwrap(), written.count_records().unwrap());
-    assert_eq!(files(), files_before);
 }
 
 #[test]
