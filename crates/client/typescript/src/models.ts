@@ -1098,7 +1098,10 @@ export interface components {
             doubtfulConsents: components["schemas"]["ExposedConsentBody"][];
             /** @description The notes that this customer has now, and that may be about the other. */
             doubtfulNotes: components["schemas"]["ExposedNoteBody"][];
-            /** @description The strongest identifier, `namespace:value`. The rest of the report names the customer by it. */
+            /**
+             * @description The strongest identifier, `namespace:value`. The rest of the report names the customer by
+             *     it.
+             */
             key: string;
             /** @description The name. */
             name?: string | null;
@@ -1133,7 +1136,10 @@ export interface components {
         };
         /** @description An order or a conversation in the profile of another customer. */
         ExposedItemBody: {
-            /** @description Its id. Without one, an order has that of its message, and a conversation its channel and day. */
+            /**
+             * @description Its id. Without one, an order has that of its message, and a conversation its channel and
+             *     day.
+             */
             id: string;
             /** @description The time from which the other profile had it. */
             shownSince: string;
