@@ -46,7 +46,8 @@ impl NameRules {
         }
         let has_last = !last.is_empty();
         if !is_full && !has_last && is_one_hyphenated_name(fields.first.unwrap_or(""), &first) {
-            first = vec![first.concat()];
+            // The alphabet of a word and a title at its end depend on all of its letters.
+            first = self.words(&first.concat());
         }
         // Each change removes a word or moves it to the last name, so this ends.
         while self.clean(&mut first)

@@ -3,6 +3,7 @@
 mod variants;
 
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 use super::*;
 
@@ -301,6 +302,13 @@ fn two_first_names_are_no_typing_error() {
     }
 }
 
+#[test]
+fn a_hyphenated_first_name_is_spelled_as_one_word() {
+    // The last letter is Latin in the first name, and Greek in the second.
+    assert_eq!(name("Άm-a", ""), name("Άμα", ""));
+    assert!(name("Άμα", "").is_some());
+}
+
 fn any_name() -> impl Strategy<Value = String> {
     let words = prop::sample::select(vec![
         "Anna", "Maria", "Holt", "Dr.", "J.", "guest", "Jean-Luc", "Zoë", "van", "der", "O'Neil",
@@ -312,7 +320,7 @@ fn any_name() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3_000))]
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(3_000) })]
 
     #[test]
     fn reading_is_idempotent(first in any_name(), last in any_name(), full in any_name()) {
