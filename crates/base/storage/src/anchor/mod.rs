@@ -1,4 +1,4 @@
-//! What is stored under an anchor, beside its interactions.
+//! The rows of an anchor other than its interactions.
 //!
 //! ```text
 //! head ─┬─ the total                       ─► an overflow row for its large parts

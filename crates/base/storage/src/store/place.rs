@@ -1,4 +1,4 @@
-//! What follows from the bytes of a key: its column family, and the anchor, vertex or thing to
+//! The place of a key, read from its bytes: its column family, and the anchor, vertex or thing to
 //! which it belongs.
 
 use super::engine::{CURRENT, HISTORY, ROWS, STATE};

@@ -26,7 +26,7 @@ use crate::{
     row::PositionRow,
 };
 
-/// What a head or a vertex counts against a budget if only a small part of it is kept.
+/// The bytes that a head or a vertex counts against a budget if only a small part of it is kept.
 const PASSED_BYTES: usize = 128;
 
 /// A consistent view of all rows at one time. Hold it for one request only: RocksDB cannot free the

@@ -149,7 +149,7 @@ pub(super) fn state_as(
         }
         ControlFlow::Continue(())
     };
-    // Which parts of a head or a vertex have spilled depends on its history.
+    // The history of a head or a vertex decides which of its parts have spilled.
     node.local.store().inspect(Family::Data, &[], visit).unwrap();
     rows
 }
