@@ -5,16 +5,23 @@
 //! - In a head, the marks with a time are the interactions of their strands. Once they spill, each
 //!   interaction has an entry in the index of its strand instead.
 
-use std::mem;
-
+use acquaint_identity::SortedMap;
 use acquaint_profile::{StrandId, Timestamp};
 
+use super::table::Table;
 use super::{Span, first_in};
 use crate::row::{Mark, MarkId, SeenRow, StrandInteractionRow};
 use crate::{Anchor, Batch, Error, Key, KeyRange, MessageHash, Order, Position, Read};
 
 /// The marks that stay in a head. Each further message costs two records in the place of its mark.
 const MARKS_MAX: usize = 8;
+
+const MARKS: Table<MarkId, Mark> = Table {
+    has_spilled: |spilled| &mut spilled.marks,
+    rows: |head| &mut head.marks,
+    key: Anchor::mark_key,
+    is_too_large: |rows| rows.len() > MARKS_MAX,
+};
 
 impl Anchor {
     pub(super) fn mark_key(self, (message, strand): MarkId) -> Key {
@@ -68,23 +75,18 @@ impl Anchor {
 
     /// Writes a mark.
     pub fn put_mark(self, id: MarkId, row: SeenRow, batch: &mut Batch<'_>) -> Result<(), Error> {
-        if batch.head(self)?.spilled.marks {
+        if MARKS.is_loose(self, batch)? {
             batch.put(&self.mark_key(id), &row);
             return Ok(());
         }
-        let marks = &mut batch.head_mut(self)?.marks;
-        marks.insert(id, Mark::of(row));
-        if marks.len() > MARKS_MAX { self.spill_marks(batch) } else { Ok(()) }
+        let spilled = MARKS.insert(id, Mark::of(row), batch.head_mut(self)?);
+        self.put_spilled(spilled, batch);
+        Ok(())
     }
 
     /// Deletes a mark.
     pub fn delete_mark(self, id: MarkId, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let has_spilled = batch.head(self)?.spilled.marks;
-        match has_spilled {
-            true => batch.delete(&self.mark_key(id)),
-            false => batch.head_mut(self)?.marks.remove(&id),
-        }
-        Ok(())
+        MARKS.delete(self, id, batch)
     }
 
     /// Adds an interaction that has its mark to the index of its strand.
@@ -96,9 +98,9 @@ impl Anchor {
     ) -> Result<(), Error> {
         // In a head, the mark of the very first millisecond would be that of a removed message.
         if time == Timestamp::MIN {
-            self.spill_marks(batch)?;
+            self.put_spilled(MARKS.spill(batch.head_mut(self)?), batch);
         }
-        if batch.head(self)?.spilled.marks {
+        if MARKS.is_loose(self, batch)? {
             batch.put(&self.index_key(strand, position), &StrandInteractionRow);
         }
         Ok(())
@@ -111,7 +113,7 @@ impl Anchor {
         position: Position,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        if batch.head(self)?.spilled.marks {
+        if MARKS.is_loose(self, batch)? {
             batch.delete(&self.index_key(strand, position));
             return Ok(());
         }
@@ -153,16 +155,14 @@ impl Anchor {
         Ok(first_in(order, limit, positions.into_iter()))
     }
 
-    fn spill_marks(self, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let head = batch.head_mut(self)?;
-        head.spilled.marks = true;
-        for (id, mark) in mem::take(&mut head.marks) {
+    /// Writes the marks that have left the head, each with its entry in the index of its strand.
+    fn put_spilled(self, marks: SortedMap<MarkId, Mark>, batch: &mut Batch<'_>) {
+        for (id, mark) in marks {
             batch.put(&self.mark_key(id), &mark.row(id));
             if let Some(position) = mark.position(id) {
                 batch.put(&self.index_key(mark.strand, position), &StrandInteractionRow);
             }
         }
-        Ok(())
     }
 }
 

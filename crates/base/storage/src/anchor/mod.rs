@@ -19,6 +19,7 @@ mod notable;
 mod rollup;
 mod span;
 mod strands;
+mod table;
 
 pub use notable::NotableRange;
 pub use rollup::{RollupId, RollupUpdate};

@@ -1,15 +1,21 @@
 //! The index of an anchor's notable interactions.
 
-use std::mem;
-
 use acquaint_profile::reading::{Shelf, ThingEntry};
 
+use super::table::Table;
 use super::{Span, first_in};
 use crate::row::{NotableRow, Shelved};
 use crate::{Anchor, Batch, Error, GroupId, Key, KeyRange, Order, Position, Read, codec};
 
 /// The encoded size beyond which the index of a head spills: about five orders.
 const NOTABLE_BYTES_MAX: usize = 320;
+
+const NOTABLE: Table<Shelved, NotableRow> = Table {
+    has_spilled: |spilled| &mut spilled.notable,
+    rows: |head| &mut head.notable,
+    key: Anchor::notable_key,
+    is_too_large: |rows| codec::body_bytes(rows) > NOTABLE_BYTES_MAX,
+};
 
 /// A part of the index.
 #[derive(Clone, Copy, Debug)]
@@ -119,28 +125,11 @@ impl Anchor {
         row: &NotableRow,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        if batch.head(self)?.spilled.notable {
-            batch.put(&self.notable_key(place), row);
-            return Ok(());
-        }
-        let head = batch.head_mut(self)?;
-        head.notable.insert(place, row.clone());
-        if codec::body_bytes(&head.notable) > NOTABLE_BYTES_MAX {
-            head.spilled.notable = true;
-            for (place, row) in mem::take(&mut head.notable) {
-                batch.put(&self.notable_key(place), &row);
-            }
-        }
-        Ok(())
+        NOTABLE.put(self, place, row.clone(), batch)
     }
 
     /// Deletes an entry.
     pub fn delete_notable(self, place: Shelved, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let has_spilled = batch.head(self)?.spilled.notable;
-        match has_spilled {
-            true => batch.delete(&self.notable_key(place)),
-            false => batch.head_mut(self)?.notable.remove(&place),
-        }
-        Ok(())
+        NOTABLE.delete(self, place, batch)
     }
 }

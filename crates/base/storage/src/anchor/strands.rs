@@ -1,9 +1,8 @@
 //! The strands of an anchor, with their evidence.
 
-use std::mem;
-
 use acquaint_profile::StrandId;
 
+use super::table::Table;
 use crate::row::{Head, StrandRow};
 use crate::{Anchor, Batch, Error, Key, KeyRange, Order, Read, View, codec};
 
@@ -11,6 +10,13 @@ use crate::{Anchor, Batch, Error, Key, KeyRange, Order, Read, View, codec};
 const STRANDS_BYTES_MAX: usize = 2_048;
 /// The heads in one read of a range.
 const PAGE_HEADS: usize = 64;
+
+const STRANDS: Table<StrandId, StrandRow> = Table {
+    has_spilled: |spilled| &mut spilled.strands,
+    rows: |head| &mut head.strands,
+    key: Anchor::strand_key,
+    is_too_large: |rows| codec::body_bytes(rows) > STRANDS_BYTES_MAX,
+};
 
 impl Anchor {
     /// The key that a strand has if it is loose.
@@ -126,28 +132,11 @@ impl Anchor {
         row: StrandRow,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
-        if batch.head(self)?.spilled.strands {
-            batch.put(&self.strand_key(strand), &row);
-            return Ok(());
-        }
-        let head = batch.head_mut(self)?;
-        head.strands.insert(strand, row);
-        if codec::body_bytes(&head.strands) > STRANDS_BYTES_MAX {
-            head.spilled.strands = true;
-            for (strand, row) in mem::take(&mut head.strands) {
-                batch.put(&self.strand_key(strand), &row);
-            }
-        }
-        Ok(())
+        STRANDS.put(self, strand, row, batch)
     }
 
     /// Deletes a strand.
     pub fn delete_strand(self, strand: StrandId, batch: &mut Batch<'_>) -> Result<(), Error> {
-        let has_spilled = batch.head(self)?.spilled.strands;
-        match has_spilled {
-            true => batch.delete(&self.strand_key(strand)),
-            false => batch.head_mut(self)?.strands.remove(&strand),
-        }
-        Ok(())
+        STRANDS.delete(self, strand, batch)
     }
 }

@@ -43,8 +43,8 @@ pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
     FeedCursor, FeedEntryRow, ValueEffects,
 };
-pub(crate) use head::Mark;
 pub use head::{Head, MarkId, Shelved};
+pub(crate) use head::{Mark, Spilled};
 pub use hold::Hold;
 pub use identity::{IdentityRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
