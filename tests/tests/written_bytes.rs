@@ -1,6 +1,7 @@
-//! The budget of bytes that a message writes into RocksDB, with its entries in the logs.
+//! The records and bytes that a message writes into RocksDB, with its entries in the logs, and the
+//! records that a message and a lookup read.
 //!
-//! The counter includes RocksDB's own five bytes for each record.
+//! The counter of bytes includes RocksDB's own five for each record.
 
 #![allow(clippy::unwrap_used)]
 
@@ -10,6 +11,25 @@ use serde_json::{Value, json};
 use crate::backup::{call, metric};
 
 const WRITTEN: &str = "acquaint_store_written_bytes_total";
+const RECORDS: &str = "acquaint_store_written_records_total";
+const READ: &str = "acquaint_store_read_records_total";
+
+/// A node without the readers of the feed.
+async fn core() -> Server {
+    let sections = "[search]\nenabled = false\n[experience]\nenabled = false\n";
+    Server::start(&ServerOptions { anchors_groups: 4, sections, ..Default::default() }).await
+}
+
+/// The least growth of a counter by one of some actions. Other work can only add to it.
+async fn least(server: &Server, counter: &str, act: impl AsyncFn(usize)) -> f64 {
+    let mut least = f64::MAX;
+    for number in 0..5 {
+        let before = metric(server, counter).await;
+        act(number).await;
+        least = least.min(metric(server, counter).await - before);
+    }
+    least
+}
 
 fn bench(server: &Server, arguments: &[&str]) {
     let mut command = server.command();
@@ -20,19 +40,76 @@ fn bench(server: &Server, arguments: &[&str]) {
 
 #[tokio::test]
 async fn a_message_of_the_benchmarks_stays_within_its_budget() {
-    let server = Server::start(&ServerOptions { anchors_groups: 4, ..Default::default() }).await;
+    let server = core().await;
     bench(&server, &["load"]);
     let report = server.dir().join("report.json");
-    for (workload, budget) in [("ingest-omnichannel", 1_970.0), ("ingest-new-and-known", 2_070.0)] {
-        let before = metric(&server, WRITTEN).await;
+    let counts = async || {
+        [
+            metric(&server, RECORDS).await,
+            metric(&server, WRITTEN).await,
+            metric(&server, READ).await,
+        ]
+    };
+    for (workload, budgets) in
+        [("ingest-omnichannel", [4.6, 1_650.0, 4.0]), ("ingest-new-and-known", [4.2, 1_780.0, 3.5])]
+    {
+        let before = counts().await;
         let pace = ["--batch", "100", "--rate", "5", "--duration", "4", "--warm-up", "0"];
         bench(
             &server,
             &[&["run", workload, "--json", report.to_str().unwrap()], &pace[..]].concat(),
         );
         let done: Value = serde_json::from_slice(&std::fs::read(&report).unwrap()).unwrap();
-        let bytes = (metric(&server, WRITTEN).await - before) / done["items"].as_f64().unwrap();
-        assert!(bytes <= budget, "{workload}: {bytes}");
+        let (after, messages) = (counts().await, done["items"].as_f64().unwrap());
+        let costs = [0, 1, 2].map(|at| (after[at] - before[at]) / messages);
+        assert!(costs.iter().zip(budgets).all(|(cost, max)| *cost <= max), "{workload}: {costs:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_lookup_by_login_reads_each_vertex_and_the_head_of_each_anchor_once() {
+    let server = core().await;
+    let of_scrape = least(&server, READ, async |_| {}).await;
+    for browsers in [0, 3] {
+        let login = |number| format!("u-{browsers}-{number}");
+        let mut batch = Vec::new();
+        for user in (0..5).map(login) {
+            let traits = json!({"email": format!("{user}@example.com")});
+            batch.push(json!({"type": "identify", "userId": user, "traits": traits}));
+            for browser in (0..browsers).map(|number| format!("{user}-b{number}")) {
+                batch.push(json!({"type": "page", "anonymousId": browser}));
+                batch.push(json!({"type": "page", "anonymousId": browser, "userId": user}));
+            }
+        }
+        call(&server, "POST /v1/batch", json!({"batch": batch})).await;
+        let lookup = async |number| {
+            let (status, _) = server.get(&format!("/v1/profiles/user_id:{}", login(number))).await;
+            assert_eq!(status, 200);
+        };
+        // The vertices of the other members say whether a page has only claimed them.
+        let (vertices, heads) = (2 + browsers, 1 + browsers);
+        assert_eq!(least(&server, READ, lookup).await - of_scrape, f64::from(vertices + heads));
+    }
+}
+
+#[tokio::test]
+async fn a_kiosk_and_a_login_with_many_browsers_rewrite_little() {
+    let server = core().await;
+    let at_kiosk = |number| json!({"userId": format!("u-{number}"), "anonymousId": "kiosk"});
+    let in_browser = |number| json!({"userId": "ada", "anonymousId": format!("b-{number}")});
+    for ids in [at_kiosk, in_browser] {
+        let send = async |numbers: std::ops::Range<usize>| {
+            let batch = Vec::from_iter(numbers.map(ids).map(|mut message| {
+                message["type"] = json!("page");
+                message
+            }));
+            call(&server, "POST /v1/batch", json!({"batch": batch})).await;
+        };
+        for first in (0..2_000).step_by(250) {
+            send(first..first + 250).await;
+        }
+        let bytes = least(&server, WRITTEN, async |at| send(2_000 + at..2_001 + at).await).await;
+        assert!(bytes <= 3_072.0, "{bytes}");
     }
 }
 

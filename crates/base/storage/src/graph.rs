@@ -46,6 +46,10 @@ impl<R: Read> Reader for Graph<'_, R> {
         self.rows.vertex(self.partition, vertex)
     }
 
+    fn outline(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.rows.outline(self.partition, vertex)
+    }
+
     fn vertices(&self, vertices: &[KeyId]) -> Result<Vec<Option<Arc<Vertex>>>, Error> {
         self.rows.vertices(self.partition, vertices)
     }
@@ -67,12 +71,6 @@ impl<R: Read> Reader for Graph<'_, R> {
 
     fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, Error> {
         Ok(self.rows.get(&self.partition.key(*key))?.map(|IdentityRow(value)| value))
-    }
-
-    fn loose_rows(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Error> {
-        let keys: Vec<Key> = keys.iter().map(|key| self.partition.key(*key)).collect();
-        let rows = self.rows.multi_get(&keys)?.into_iter();
-        Ok(rows.map(|row| row.map(|IdentityRow(value)| value)).collect())
     }
 
     fn loose_range(

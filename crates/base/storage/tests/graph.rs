@@ -103,6 +103,9 @@ fn check(steps: &[(BTreeSet<u8>, u32)]) {
         assert_eq!(stored.lookup(vertex).unwrap(), in_memory.lookup(vertex).unwrap());
         for prefix in [
             RowPrefix::Links(vertex),
+            RowPrefix::Identifiers(vertex),
+            RowPrefix::EvidenceUnder(vertex),
+            RowPrefix::Evidence,
             RowPrefix::VertexEvidence(vertex),
             RowPrefix::Profiles,
             RowPrefix::Vertices,
@@ -118,8 +121,9 @@ fn check(steps: &[(BTreeSet<u8>, u32)]) {
         }
     }
     for (numbers, day) in steps {
-        let strand = evidence(numbers, *day).strand;
-        check_pages(&graph, &memory, &RowPrefix::EvidenceOf(strand));
+        let Evidence { anchor, strand, .. } = evidence(numbers, *day);
+        let found = graph.evidence_of(anchor, strand, 2).unwrap();
+        assert!(found.len() == 1 && found == memory.evidence_of(anchor, strand, 2).unwrap());
     }
     let found = PartitionDigest::of(&graph).unwrap();
     assert_eq!(found, PartitionDigest::of(&memory).unwrap());
@@ -156,7 +160,7 @@ fn check_revoked(store: &Store, memory: &mut Memory, rules: &Rules) {
     drain(store, memory, rules);
     let view = store.view();
     let graph = Graph::new(&view, PARTITION);
-    for prefix in [RowPrefix::SourceStrands(source.id()), RowPrefix::Evidence] {
+    for prefix in [RowPrefix::Withheld(source.id()), RowPrefix::AllWithheld] {
         check_pages(&graph, memory, &prefix);
         assert!(!graph.scan(&prefix, None, 1).unwrap().is_empty());
     }

@@ -28,7 +28,7 @@ fn graph_row(table: u64, part: u8, a: [u8; 16], b: [u8; 16]) -> RowKey {
         },
         2 => RowKey::Pending { of: a, stage: Stage(part) },
         3 => RowKey::CoOccurrence { vertex, other },
-        _ => RowKey::SourceStrand { source: SourceId(a), strand: identity::StrandId(b) },
+        _ => RowKey::Withheld { source: SourceId(a), strand: identity::StrandId(b) },
     }
 }
 

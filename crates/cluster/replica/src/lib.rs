@@ -53,7 +53,7 @@ pub use machine::peer_proof::proof_of;
 pub use machine::registry::{RegistryMachine, SLOT_MAP};
 pub use machine::segments::last_transitions;
 pub use machine::webhooks::delivery_of;
-pub use matching::newest_matching;
+pub use matching::{VertexIds, newest_matching};
 pub use metrics::{Metrics, registered, signed};
 pub use replica::Replica;
 pub use resolve::evidence_delivery::{EvidenceDelivery, Parts};

@@ -21,6 +21,16 @@ struct MatchingSettings {
     secret: WorkspaceSecret,
     region: Region,
     namespaces: Namespaces,
+    vertex_ids: VertexIds,
+}
+
+/// The hash that gives a matching key the id of its vertex.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub enum VertexIds {
+    /// That of identifiers, so that only other spellings need a record that leads to their vertex.
+    AsIdentifiers,
+    /// One of their own. Converted workspaces keep it, as their safeguards consist of such ids.
+    Separate,
 }
 
 impl Stored for MatchingSettings {
@@ -33,15 +43,16 @@ pub fn newest_matching(
     secret: &WorkspaceSecret,
     region: Region,
     namespaces: &Namespaces,
+    vertex_ids: VertexIds,
 ) -> MatchingRow {
     let (secret, namespaces) = (secret.clone(), namespaces.clone());
-    let settings = MatchingSettings { secret, region, namespaces };
+    let settings = MatchingSettings { secret, region, namespaces, vertex_ids };
     MatchingRow { version: ALGORITHM, settings: codec::encode(&settings) }
 }
 
 /// The same for a stored workspace.
-pub fn of(workspace: &Workspace) -> MatchingRow {
-    newest_matching(&workspace.secret, workspace.region, &workspace.namespaces)
+pub fn of(workspace: &Workspace, vertex_ids: VertexIds) -> MatchingRow {
+    newest_matching(&workspace.secret, workspace.region, &workspace.namespaces, vertex_ids)
 }
 
 /// The function that a row describes.
@@ -65,7 +76,14 @@ impl Matching for MatchingSettings {
         };
         let identifier = Identifier { namespace: spec.name.clone(), value: canonical.to_owned() };
         let key = identifier.matching_key(spec, &self.region);
-        MatchingKey { vertex: KeyId(key.id(&self.secret).0), value: key.value }
+        let (id, value) = match self.vertex_ids {
+            VertexIds::AsIdentifiers => {
+                let common = Identifier { namespace: key.namespace, value: key.value };
+                (common.id(&self.secret).0, common.value)
+            }
+            VertexIds::Separate => (key.id(&self.secret).0, key.value),
+        };
+        MatchingKey { vertex: KeyId(id), value }
     }
 }
 

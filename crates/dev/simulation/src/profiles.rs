@@ -7,8 +7,8 @@ use std::time::Duration;
 use acquaint_consensus::{Consensus, Group};
 use acquaint_history::NumberSet;
 use acquaint_identity::{
-    Contribution, Day, EvidenceIdentifier, Fact, FactId, Rank, Reader, RowKey, RowValue, Rules,
-    RulesRow, Source, Statement, Trust,
+    Contribution, Day, EvidenceIdentifier, Fact, FactId, Rank, Reader, Rules, RulesRow, Statement,
+    Trust,
 };
 use acquaint_profile::{
     Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Profile, Sequence,
@@ -252,10 +252,9 @@ pub(crate) fn known_to_identity(
     let partition = PartitionId { group: COLLECTOR, workspace: WORKSPACE, epoch: 1 };
     let graph = Graph::new(&view, partition);
     for (_, strand) in anchor.strands(None, ROWS_MAX, &view)? {
-        for (source, evidence) in strand.sources {
-            let known = graph
-                .get(&RowKey::Evidence { strand: evidence.strand, source: Source(source).id() })?;
-            if !matches!(known, Some(RowValue::Evidence(known)) if *known == evidence) {
+        for evidence in strand.sources.values() {
+            let known = graph.evidence_of(evidence.anchor, evidence.strand, ROWS_MAX)?;
+            if !known.iter().any(|known| **known == *evidence) {
                 return Ok(Vec::new());
             }
         }
@@ -271,7 +270,8 @@ pub(crate) async fn set_up(node: &Consensus<HostRuntime>, map: SlotMap) -> Resul
     let named = namespaces.iter().map(|spec| (spec.name.as_str(), spec.exclusive));
     let rules = Rules::standard(&named.collect::<Vec<_>>());
     let region = "DE".parse().map_err(|error| format!("{error}"))?;
-    let matching = newest_matching(&secret(), region, &namespaces);
+    let matching =
+        newest_matching(&secret(), region, &namespaces, acquaint_replica::VertexIds::AsIdentifiers);
     let workspace = RegistryCommand::DefineWorkspace(WorkspaceRow {
         id: WORKSPACE,
         name: "simulated".to_owned(),

@@ -86,7 +86,9 @@ fn run<E>(
             owner::enqueue_dependents(graph, vertex, false, work).map(|()| None)?
         }
         Stage::ALL_ASSETS => owner::enqueue_dependents(graph, vertex, true, work).map(|()| None)?,
-        Stage::STRAND => attribution::attribute(graph, StrandId(vertex.0), work).map(|()| None)?,
+        Stage::STRAND if let Some(anchor) = row.anchor => {
+            attribution::attribute(graph, anchor, StrandId(vertex.0), work).map(|()| None)?
+        }
         _ => None,
     };
     Ok(after.map(|after| PendingRow { after: Some(after), ..row }))

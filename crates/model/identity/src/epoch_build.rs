@@ -6,11 +6,11 @@
 //! new evidence, facts ─────┘ applied at once    read when the cursor gets there
 //! ```
 //!
-//! - It is an ordinary partition of the inputs before the cursor. Inputs after the cursor are
+//! - It is an ordinary partition of the inputs before the cursor. Facts after the cursor are
 //!   hidden from it, so its rows are a function of the visible inputs at every moment, and of all
 //!   inputs at the end.
-//! - It never writes inputs: those belong to the serving partition. It withholds the evidence of a
-//!   revoked source by itself.
+//! - It copies the evidence that the serving partition counts, because its vertices can be others.
+//!   So it also follows the revocation of a source. It never writes the shared inputs.
 //! - A step reads a bounded number of inputs. It first runs the tasks that an earlier step left
 //!   pending.
 
@@ -19,8 +19,8 @@ use std::sync::Arc;
 use crate::drain::{self, finish};
 use crate::intake::{facts, sources};
 use crate::model::{
-    BuildCursor, Cause, Effects, FactId, FactRow, KeyId, Reader, RowKey, RowPrefix, RowValue,
-    Rules, SourceId, Stage, Statement, StrandId, Vertex,
+    BuildCursor, Cause, Effects, EvidenceChange, FactId, FactRow, KeyId, Reader, RowKey, RowPrefix,
+    RowValue, Rules, SourceId, Statement, StrandId, Vertex,
 };
 use crate::store::decoded::Decoded;
 use crate::store::graph::Graph;
@@ -29,10 +29,16 @@ use crate::worklist::Worklist;
 /// The limit of inputs that one step reads.
 const INPUTS_MAX: usize = 256;
 
-/// The rows of the epoch, without the inputs after the cursor.
+/// The rows of the epoch, without the facts after the cursor.
 struct VisibleInputs<'a, R> {
     rows: &'a R,
     cursor: BuildCursor,
+}
+
+impl<R> VisibleInputs<'_, R> {
+    fn hides(&self, key: &RowKey) -> bool {
+        matches!(key, RowKey::Fact { .. }) && !self.cursor.has_passed(key)
+    }
 }
 
 impl<R: Reader> Reader for VisibleInputs<'_, R> {
@@ -55,7 +61,7 @@ impl<R: Reader> Reader for VisibleInputs<'_, R> {
     }
 
     fn loose_row(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
-        if self.cursor.has_passed(key) { self.rows.loose_row(key) } else { Ok(None) }
+        if self.hides(key) { Ok(None) } else { self.rows.loose_row(key) }
     }
 
     fn loose_range(
@@ -66,7 +72,7 @@ impl<R: Reader> Reader for VisibleInputs<'_, R> {
     ) -> Result<Vec<(RowKey, RowValue)>, R::Error> {
         let mut rows = self.rows.loose_range(prefix, after, limit)?;
         // The visible inputs come first, in order of key.
-        if let Some(end) = rows.iter().position(|(key, _)| !self.cursor.has_passed(key)) {
+        if let Some(end) = rows.iter().position(|(key, _)| self.hides(key)) {
             rows.truncate(end);
         }
         Ok(rows)
@@ -105,46 +111,40 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
         let rows = Decoded::of(&self.inputs);
         let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
-        for (key, value) in &decided.writes {
-            if !self.inputs.cursor.has_passed(key) {
-                continue;
+        let cursor = self.inputs.cursor;
+        for EvidenceChange { key, evidence, is_counted } in &decided.evidence {
+            if cursor.has_passed(key) {
+                let old = graph.evidence(&graph.evidence_key(evidence))?;
+                sources::count(
+                    &mut graph,
+                    old.as_ref(),
+                    is_counted.then_some(evidence),
+                    &mut work,
+                )?;
             }
-            match (key, value) {
-                (RowKey::Evidence { .. }, value) => {
-                    let old = graph.evidence(key)?;
-                    let new = match value {
-                        Some(RowValue::Evidence(evidence)) => Some(evidence),
-                        _ => None,
-                    };
-                    sources::store(&mut graph, old.as_ref(), new, &mut work)?;
-                }
-                (RowKey::Revoked { source }, value) => {
-                    match value {
-                        Some(value) => graph.put(*key, value.clone())?,
-                        None => graph.delete(*key)?,
-                    }
-                    work.add(Stage::SOURCE, KeyId(source.0));
-                }
-                (RowKey::Fact { .. }, Some(RowValue::Fact(row))) => {
-                    apply_fact(&mut graph, row, &mut work)?;
-                }
-                _ => {}
+        }
+        for (key, value) in &decided.writes {
+            if let Some(RowValue::Fact(row)) = value
+                && cursor.has_passed(key)
+            {
+                apply_fact(&mut graph, row, &mut work)?;
             }
         }
         Ok(derived(finish(graph, work)?))
     }
 
-    /// Runs pending tasks, or reads the next inputs if there are none.
+    /// Runs pending tasks, or reads the next inputs if there are none. The evidence is that of the
+    /// serving partition.
     ///
     /// # Errors
     /// If the rows cannot be read.
-    pub fn advance(&self) -> Result<BuildStep, R::Error> {
+    pub fn advance(&self, serving: &impl Reader<Error = R::Error>) -> Result<BuildStep, R::Error> {
         let rows = Decoded::of(&self.inputs);
         let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
         let pending = graph.scan(&RowPrefix::Pending, None, 1)?;
         let cursor = if pending.is_empty() {
-            self.read_inputs(&mut graph, &mut work)?
+            self.read_inputs(serving, &mut graph, &mut work)?
         } else {
             drain::resume(&graph, &mut work)?;
             self.inputs.cursor
@@ -164,11 +164,12 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 
     fn read_inputs(
         &self,
+        serving: &impl Reader<Error = R::Error>,
         graph: &mut Graph<'_, R::Error>,
         work: &mut Worklist,
     ) -> Result<BuildCursor, R::Error> {
         match self.inputs.cursor {
-            BuildCursor::Evidence(last) => self.read_evidence(last, graph, work),
+            BuildCursor::Evidence(last) => self.read_evidence(serving, last, graph, work),
             BuildCursor::Facts(last) => self.read_facts(last, graph, work),
             BuildCursor::All => Ok(BuildCursor::All),
         }
@@ -176,16 +177,19 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 
     fn read_evidence(
         &self,
-        mut last: Option<(StrandId, SourceId)>,
+        serving: &impl Reader<Error = R::Error>,
+        mut last: Option<(KeyId, StrandId, SourceId)>,
         graph: &mut Graph<'_, R::Error>,
         work: &mut Worklist,
     ) -> Result<BuildCursor, R::Error> {
-        let after = last.map(|(strand, source)| RowKey::Evidence { strand, source });
-        let rows = (self.inputs.rows).scan(&RowPrefix::Evidence, after.as_ref(), INPUTS_MAX)?;
+        let after =
+            last.map(|(anchor, strand, source)| RowKey::Evidence { anchor, strand, source });
+        let rows = serving.scan(&RowPrefix::Evidence, after.as_ref(), INPUTS_MAX)?;
         let is_more = rows.len() == INPUTS_MAX;
         let read_max = graph.read().saturating_add(self.rules.work_max);
         for (key, value) in rows {
-            let (RowKey::Evidence { strand, source }, RowValue::Evidence(evidence)) = (key, value)
+            let (RowKey::Evidence { anchor, strand, source }, RowValue::Evidence(evidence)) =
+                (key, value)
             else {
                 continue;
             };
@@ -193,10 +197,8 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
             if graph.read() >= read_max {
                 return Ok(BuildCursor::Evidence(last));
             }
-            // The cursor hides it until the end of this step.
-            graph.put(RowKey::Evidence { strand, source }, evidence.clone())?;
             sources::count(graph, None, Some(&evidence), work)?;
-            last = Some((strand, source));
+            last = Some((anchor, strand, source));
         }
         Ok(if is_more { BuildCursor::Evidence(last) } else { BuildCursor::Facts(None) })
     }
@@ -221,7 +223,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 }
 
 /// Applies a fact in the state of its row: in force, or withdrawn. Facts about sources only move
-/// evidence, which the build sees by itself.
+/// evidence, which the build follows.
 fn apply_fact<E>(graph: &mut Graph<'_, E>, row: &FactRow, work: &mut Worklist) -> Result<(), E> {
     let statement = &row.fact.statement;
     if statement.ends().is_empty() && !matches!(statement, Statement::Safeguard(_)) {
@@ -243,6 +245,7 @@ fn apply_fact<E>(graph: &mut Graph<'_, E>, row: &FactRow, work: &mut Worklist) -
 /// The derived rows of effects. The partition does not serve yet, so its changes are not published.
 fn derived(mut effects: Effects) -> Effects {
     effects.writes.retain(|(key, _)| !key.is_input());
+    effects.evidence.clear();
     effects.changes.clear();
     effects.members.clear();
     effects

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::drain::{self, finish};
-use crate::intake::{facts, sessions, sources};
+use crate::intake::sources::Stored;
+use crate::intake::{facts, sessions};
 use crate::model::{
     Candidate, Cause, Effects, Evidence, Explanation, Fact, FactId, FactRow, HubSide, IdentifierId,
     KeyId, Lookup, Merge, Origin, ProfileView, Reader, Refusal, Refused, RowKey, RowPrefix,
-    RowValue, Rules, Source, Step, StrandId, Subgraph, Undo, VertexRow,
+    RowValue, Rules, Step, Subgraph, Undo, VertexRow,
 };
 use crate::query::{claims, explain, lookup, merges, origin, profile_changes, subgraph};
 use crate::store::decoded::Decoded;
@@ -83,15 +84,11 @@ impl<'a, R: Reader> Resolver<'a, R> {
         let rows = Decoded::of(self.reader);
         let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
-        let keys: Vec<RowKey> = evidence.iter().map(Evidence::key).collect();
-        let stored = rows.loose_rows(&keys)?;
-        // The first evidence of a strand changes all of its vertices.
-        let first = evidence.iter().zip(&stored).filter(|(_, stored)| stored.is_none());
-        graph.fetch_vertices(first.flat_map(|(new, _)| &new.identifiers))?;
-        for ((new, key), stored) in evidence.iter().zip(&keys).zip(stored) {
-            work.set_cause(Cause::Strand(new.strand));
-            let old = graph.evidence_since(key, stored);
-            let union = match &old {
+        graph.fetch_vertices(evidence.iter().flat_map(|new| &new.identifiers))?;
+        for new in evidence {
+            work.set_cause(Cause::Strand(new.anchor, new.strand));
+            let stored = Stored::of(&graph, new, &work)?;
+            let union = match stored.state() {
                 None => new.within_limits().into_owned().into(),
                 Some(old) => {
                     let mut union = Arc::clone(old);
@@ -101,8 +98,7 @@ impl<'a, R: Reader> Resolver<'a, R> {
                     union
                 }
             };
-            let stored = (!union.is_empty()).then_some(union);
-            sources::store(&mut graph, old.as_ref(), stored.as_ref(), &mut work)?;
+            stored.replace(&mut graph, (!union.is_empty()).then_some(&union), &mut work)?;
         }
         finish(graph, work)
     }
@@ -111,12 +107,11 @@ impl<'a, R: Reader> Resolver<'a, R> {
     ///
     /// # Errors
     /// If the rows cannot be read.
-    pub fn retract(&self, strand: StrandId, source: &Source) -> Result<Effects, R::Error> {
+    pub fn retract(&self, evidence: &Evidence) -> Result<Effects, R::Error> {
         let rows = Decoded::of(self.reader);
         let mut graph = Graph::new(&rows, self.rules);
-        let old = graph.evidence(&RowKey::Evidence { strand, source: source.id() })?;
-        let mut work = Worklist::new(Cause::Retracted(strand));
-        sources::store(&mut graph, old.as_ref(), None, &mut work)?;
+        let mut work = Worklist::new(Cause::Retracted(evidence.anchor, evidence.strand));
+        Stored::of(&graph, evidence, &work)?.replace(&mut graph, None, &mut work)?;
         finish(graph, work)
     }
 
@@ -167,7 +162,7 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn resolve(&self, id: IdentifierId) -> Result<Option<KeyId>, R::Error> {
-        Ok(self.graph().identifier(id)?.map(|row| row.vertex))
+        self.reader.vertex_of(id)
     }
 
     /// Finds the profile of a vertex.
@@ -175,7 +170,7 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn lookup(&self, vertex: KeyId) -> Result<Lookup, R::Error> {
-        lookup::lookup(&mut self.graph(), vertex)
+        lookup::lookup(&mut Graph::of_lookup(self.reader, self.rules), vertex)
     }
 
     /// The only login of the aliases that have a vertex as their previous id, if nothing else says
@@ -288,7 +283,7 @@ impl<'a, R: Reader> Resolver<'a, R> {
         after: Option<KeyId>,
         limit: usize,
     ) -> Result<Vec<ProfileView>, R::Error> {
-        let mut graph = self.graph();
+        let mut graph = Graph::of_lookup(self.reader, self.rules);
         let after = after.map(|root| RowKey::Profile { root });
         let mut views = Vec::new();
         for (key, value) in self.reader.scan(&RowPrefix::Profiles, after.as_ref(), limit)? {

@@ -79,7 +79,7 @@ fn every_row_survives_bincode() {
         "Link",
         "Member",
         "Profile",
-        "SourceStrand",
+        "Spelling",
         "Trait",
         "Vertex",
         "VertexEvidence",

@@ -29,9 +29,7 @@ use acquaint_customer_view::{
 };
 use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
-use acquaint_identity::{
-    Cause, IdentifierId, ProfileChange, Reader, RowPrefix, RowValue, StrandId,
-};
+use acquaint_identity::{Cause, IdentifierId, ProfileChange, Reader, StrandId};
 use acquaint_replica::LocalReplica;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
@@ -457,11 +455,11 @@ fn of_profiles(context: &ReadContext<'_>, change: ProfileChange) -> Result<Chang
     Ok(ChangeBody { fact, sample_message_ids, ..body })
 }
 
-/// The cause of a change as the API names it, with the id of its fact or with its strand.
-pub fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<StrandId>) {
+/// The cause of a change as the API names it, with the id of its fact, or its anchor and strand.
+pub fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<(IdentifierId, StrandId)>) {
     match cause {
-        Cause::Strand(strand) => (ChangeCause::Message, None, Some(strand)),
-        Cause::Retracted(strand) => (ChangeCause::Retraction, None, Some(strand)),
+        Cause::Strand(anchor, strand) => (ChangeCause::Message, None, Some((anchor, strand))),
+        Cause::Retracted(anchor, strand) => (ChangeCause::Retraction, None, Some((anchor, strand))),
         Cause::Fact(fact) => (ChangeCause::Fact, Some(fact.to_string()), None),
         Cause::Undo(fact) => (ChangeCause::Undo, Some(fact.to_string()), None),
         Cause::Step => (ChangeCause::Step, None, None),
@@ -470,14 +468,14 @@ pub fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<StrandId>) {
 }
 
 /// Sample messages of a strand.
-fn of_strand(context: &ReadContext<'_>, strand: StrandId) -> Result<Vec<String>, Error> {
-    let rows = context.rows();
+fn of_strand(
+    context: &ReadContext<'_>,
+    (anchor, strand): (IdentifierId, StrandId),
+) -> Result<Vec<String>, Error> {
     let (mut strands, mut sources) = (BTreeSet::new(), BTreeSet::new());
-    for (_, value) in rows.scan(&RowPrefix::EvidenceOf(strand), None, SOURCES_MAX)? {
-        if let RowValue::Evidence(evidence) = value {
-            strands.insert((evidence.anchor, strand));
-            sources.insert(evidence.source.clone());
-        }
+    for evidence in context.rows().evidence_of(anchor, strand, SOURCES_MAX)? {
+        strands.insert((anchor, strand));
+        sources.insert(evidence.source.clone());
     }
     sample_message_ids(context, &strands, &sources, SAMPLES_GIVEN_MAX)
 }

@@ -17,12 +17,10 @@ impl ReadContext<'_> {
         let Some(RowValue::Vertex(row)) = rows.get(&RowKey::Vertex { vertex })? else {
             return Ok("(unknown)".into());
         };
-        let identifier = rows.get(&RowKey::Identifier { id: row.canonical })?;
-        let Some(RowValue::Identifier(identifier)) = identifier else {
+        let Some(identifier) = rows.identifier(vertex, row.canonical)? else {
             return Err(Error::Inconsistent("a vertex refers to a missing identifier".into()));
         };
-        let value = identifier.key.as_ref().unwrap_or(&identifier.canonical);
-        Ok(self.label(vertex, row.rank, value))
+        Ok(self.label(vertex, row.rank, identifier.key_value()))
     }
 
     /// The same, for a vertex with this value. Several vertices with the same mask are numbered.

@@ -14,8 +14,9 @@ const RECENT_MAX: usize = 8;
 /// The last records that were read from one view.
 #[derive(Default)]
 pub(crate) struct RecentRows {
-    /// A lookup needs the vertex of its key to resolve it, for its link, for its reach and for its
+    /// A lookup needs the outline of its key to resolve it, for its link, for its reach and for its
     /// claimants.
+    outlines: Recent<KeyId, Arc<Vertex>>,
     vertices: Recent<KeyId, Arc<Vertex>>,
     loose: Recent<RowKey, RowValue>,
 }
@@ -25,6 +26,7 @@ struct Recent<K, V>(RefCell<VecDeque<(K, Option<V>)>>);
 
 impl RecentRows {
     pub(crate) fn clear(&self) {
+        self.outlines.0.borrow_mut().clear();
         self.vertices.0.borrow_mut().clear();
         self.loose.0.borrow_mut().clear();
     }
@@ -67,6 +69,10 @@ impl Reader for IdentityRows<'_, '_> {
 
     fn vertex(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
         self.recent.vertices.get_or_read(vertex, || self.graph.vertex(vertex))
+    }
+
+    fn outline(&self, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.recent.outlines.get_or_read(vertex, || self.graph.outline(vertex))
     }
 
     fn vertices_from(

@@ -49,13 +49,8 @@ impl ReadContext<'_> {
         let Some(RowValue::Vertex(row)) = rows.get(&RowKey::Vertex { vertex })? else {
             return Ok(None);
         };
-        let Some(RowValue::Identifier(one)) =
-            rows.get(&RowKey::Identifier { id: row.canonical })?
-        else {
-            return Ok(None);
-        };
-        let value = one.key.as_ref().unwrap_or(&one.canonical);
-        Ok(Some(format!("{}:{value}", self.namespace(row.rank.0))))
+        let one = rows.identifier(vertex, row.canonical)?;
+        Ok(one.map(|one| format!("{}:{}", self.namespace(row.rank.0), one.key_value())))
     }
 }
 

@@ -1,8 +1,12 @@
 //! The place of an identifier in the identity graph.
 
+use std::sync::Arc;
+
 use acquaint_error::Error;
-use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue};
-use acquaint_profile::{Identifier, NamespaceSpec};
+use acquaint_identity::{
+    self as identity, Evidence, KeyId, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue,
+};
+use acquaint_profile::{Identifier, IdentifierId, NamespaceSpec, StrandId};
 
 use crate::ReadContext;
 
@@ -17,6 +21,17 @@ impl ReadContext<'_> {
     pub fn has_evidence(&self, identifier: &Identifier) -> Result<bool, Error> {
         let Some((_, vertex)) = self.place_in_graph(identifier) else { return Ok(false) };
         Ok(!self.rows().scan(&RowPrefix::VertexEvidence(vertex), None, 1)?.is_empty())
+    }
+
+    /// The counted evidence of a strand, from at most `limit` sources.
+    pub fn evidence_of(
+        &self,
+        anchor: IdentifierId,
+        strand: StrandId,
+        limit: usize,
+    ) -> Result<Vec<Arc<Evidence>>, Error> {
+        let (anchor, strand) = (identity::IdentifierId(anchor.0), identity::StrandId(strand.0));
+        Ok(self.rows().evidence_of(anchor, strand, limit)?)
     }
 
     /// Whether a listed profile is a customer. A shared or blocked identifier has a profile, too.

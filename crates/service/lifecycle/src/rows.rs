@@ -112,22 +112,16 @@ pub(crate) fn until_of_graph(
     }
 }
 
-/// Calls `visit` with the evidence in the index of a vertex or of a source.
+/// Calls `visit` with the evidence in the index of a vertex, or of a revoked source.
 pub(crate) fn each_evidence(
     context: &ReadContext<'_>,
     index: RowPrefix,
     mut visit: impl FnMut(StrandPlace, &Evidence),
 ) -> Result<(), Error> {
-    each_of_graph(context, index, |key, _| {
-        if let RowKey::VertexEvidence { strand, source, .. }
-        | RowKey::SourceStrand { source, strand } = key
-            && let Some(RowValue::Evidence(one)) =
-                context.rows().get(&RowKey::Evidence { strand, source })?
-        {
-            visit(
-                StrandPlace { anchor: IdentifierId(one.anchor.0), strand: StrandId(strand.0) },
-                &one,
-            );
+    each_of_graph(context, index, |key, row| {
+        if let Some(one) = context.rows().indexed_evidence(&key)?.or(row.into_evidence()) {
+            let (anchor, strand) = (IdentifierId(one.anchor.0), StrandId(one.strand.0));
+            visit(StrandPlace { anchor, strand }, &one);
         }
         Ok(())
     })

@@ -11,7 +11,7 @@ use acquaint_identity::{
 use super::key_bytes::{KeyReader, KeyWriter};
 
 const EVIDENCE: u8 = b'a';
-pub(crate) const SOURCE_STRAND: u8 = b'b';
+const WITHHELD: u8 = b'b';
 const VERTEX_EVIDENCE: u8 = b'c';
 const VERTEX: u8 = b'd';
 const LINK: u8 = b'e';
@@ -35,6 +35,7 @@ const SAFEGUARD_COUNT: u8 = b'w';
 const SAFEGUARDS: u8 = b'x';
 /// The records of vertices.
 pub(crate) const RECORD: u8 = b'y';
+const SPELLING: u8 = b'z';
 
 const FIRST_NAME: u8 = b'f';
 const BIRTH_DATE: u8 = b'g';
@@ -45,8 +46,10 @@ const VERIFIED: u8 = b'q';
 const SERVER: u8 = b's';
 
 /// The tables whose keys begin with a vertex.
-pub(crate) const OF_VERTEX: [u8; 12] = [
+pub(crate) const OF_VERTEX: [u8; 14] = [
     RECORD,
+    EVIDENCE,
+    IDENTIFIER,
     VERTEX_EVIDENCE,
     LINK,
     TRAIT,
@@ -71,11 +74,14 @@ pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
         parts.iter().fold(to.bytes(&[table]), |to, part| to.bytes(part))
     };
     match key {
-        RowKey::Evidence { strand, source } => join(EVIDENCE, &[&strand.0, &source.0]),
-        RowKey::SourceStrand { source, strand } => join(SOURCE_STRAND, &[&source.0, &strand.0]),
-        RowKey::VertexEvidence { vertex, trust, strand, source } => {
-            join(VERTEX_EVIDENCE, &[&vertex.0, &[of_trust(*trust)], &strand.0, &source.0])
+        RowKey::Evidence { anchor, strand, source } => {
+            join(EVIDENCE, &[&anchor.0, &strand.0, &source.0])
         }
+        RowKey::Withheld { source, strand } => join(WITHHELD, &[&source.0, &strand.0]),
+        RowKey::VertexEvidence { vertex, trust, strand, source, anchor } => join(
+            VERTEX_EVIDENCE,
+            &[&vertex.0, &[of_trust(*trust)], &strand.0, &source.0, &anchor.0],
+        ),
         RowKey::Vertex { vertex } => join(VERTEX, &[&vertex.0]),
         RowKey::Link { vertex, rank, neighbour } => {
             join(LINK, &[&vertex.0, &[rank.0], &neighbour.0])
@@ -88,7 +94,7 @@ pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
             };
             join(TRAIT, &[&vertex.0, &[kind], &value.0])
         }
-        RowKey::Identifier { id } => join(IDENTIFIER, &[&id.0]),
+        RowKey::Identifier { vertex, id } => join(IDENTIFIER, &[&vertex.0, &id.0]),
         RowKey::Profile { root } => join(PROFILE, &[&root.0]),
         RowKey::Member { holder, vertex, id, strand } => {
             join(MEMBER, &[&holder.0, &vertex.0, &id.0, &strand.0])
@@ -111,6 +117,7 @@ pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
         }
         RowKey::SafeguardCount => join(SAFEGUARD_COUNT, &[]),
         RowKey::Safeguards { vertex } => join(SAFEGUARDS, &[&vertex.0]),
+        RowKey::Spelling { id } => join(SPELLING, &[&id.0]),
     }
 }
 
@@ -118,8 +125,11 @@ pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
 pub(crate) fn prefix(prefix: &RowPrefix) -> Vec<u8> {
     match prefix {
         RowPrefix::Evidence => vec![EVIDENCE],
-        RowPrefix::EvidenceOf(strand) => join(EVIDENCE, &[&strand.0]),
-        RowPrefix::SourceStrands(source) => join(SOURCE_STRAND, &[&source.0]),
+        RowPrefix::EvidenceUnder(anchor) => join(EVIDENCE, &[&anchor.0]),
+        RowPrefix::EvidenceOf(anchor, strand) => join(EVIDENCE, &[&anchor.0, &strand.0]),
+        RowPrefix::Withheld(source) => join(WITHHELD, &[&source.0]),
+        RowPrefix::AllWithheld => vec![WITHHELD],
+        RowPrefix::Identifiers(vertex) => join(IDENTIFIER, &[&vertex.0]),
         RowPrefix::VertexEvidence(vertex) => join(VERTEX_EVIDENCE, &[&vertex.0]),
         RowPrefix::Vertices => vec![VERTEX],
         RowPrefix::Links(vertex) => join(LINK, &[&vertex.0]),
@@ -152,10 +162,12 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<RowKey, &'static str> {
     let table = reader.u8()?;
     let mut part = || reader.array::<16>();
     let key = match table {
-        EVIDENCE => RowKey::Evidence { strand: StrandId(part()?), source: SourceId(part()?) },
-        SOURCE_STRAND => {
-            RowKey::SourceStrand { source: SourceId(part()?), strand: StrandId(part()?) }
-        }
+        EVIDENCE => RowKey::Evidence {
+            anchor: KeyId(part()?),
+            strand: StrandId(part()?),
+            source: SourceId(part()?),
+        },
+        WITHHELD => RowKey::Withheld { source: SourceId(part()?), strand: StrandId(part()?) },
         VERTEX_EVIDENCE => {
             let vertex = KeyId(reader.array()?);
             let trust = match reader.u8()? {
@@ -165,7 +177,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<RowKey, &'static str> {
                 _ => return Err("unknown trust class"),
             };
             let (strand, source) = (StrandId(reader.array()?), SourceId(reader.array()?));
-            RowKey::VertexEvidence { vertex, trust, strand, source }
+            RowKey::VertexEvidence { vertex, trust, strand, source, anchor: KeyId(reader.array()?) }
         }
         VERTEX => RowKey::Vertex { vertex: KeyId(part()?) },
         LINK => {
@@ -182,7 +194,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<RowKey, &'static str> {
             };
             RowKey::Trait { vertex, kind, value: ValueId(reader.array()?) }
         }
-        IDENTIFIER => RowKey::Identifier { id: IdentifierId(part()?) },
+        IDENTIFIER => RowKey::Identifier { vertex: KeyId(part()?), id: IdentifierId(part()?) },
         PROFILE => RowKey::Profile { root: KeyId(part()?) },
         MEMBER => RowKey::Member {
             holder: KeyId(part()?),
@@ -210,6 +222,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<RowKey, &'static str> {
         }
         SAFEGUARD_COUNT => RowKey::SafeguardCount,
         SAFEGUARDS => RowKey::Safeguards { vertex: KeyId(part()?) },
+        SPELLING => RowKey::Spelling { id: IdentifierId(part()?) },
         _ => return Err("unknown table of the identity graph"),
     };
     reader.end()?;

@@ -77,7 +77,8 @@ impl Key {
 fn of_graph(row: &RowKey) -> Treatment {
     match row {
         RowKey::Evidence { .. }
-        | RowKey::SourceStrand { .. }
+        | RowKey::Withheld { .. }
+        | RowKey::Spelling { .. }
         | RowKey::VertexEvidence { .. }
         | RowKey::Vertex { .. }
         | RowKey::Link { .. }

@@ -132,6 +132,8 @@ struct Inner {
     fail_writes: AtomicBool,
     syncs: AtomicU64,
     sync_micros: AtomicU64,
+    /// The number of records that were read.
+    read_records: AtomicU64,
     /// The written bytes at the last [`Store::shrink`].
     shrunk_at: AtomicU64,
     /// The sequence number at the start of the last scrub.
@@ -189,6 +191,7 @@ impl Store {
             fail_writes: AtomicBool::new(false),
             syncs: AtomicU64::new(0),
             sync_micros: AtomicU64::new(0),
+            read_records: AtomicU64::new(0),
             shrunk_at: AtomicU64::new(0),
             scrub_began: AtomicU64::new(0),
             changes: Changes::new(),
@@ -368,7 +371,7 @@ impl Store {
 
     pub(crate) fn records(&self) -> Records<'_> {
         let Inner { db, changes, row_cache, damage, .. } = &*self.inner;
-        Records { db, changes, cache: row_cache, damage }
+        Records { db, changes, cache: row_cache, damage, read: &self.inner.read_records }
     }
 
     /// Wraps an error of RocksDB during a read, and marks the store if it reports damage.

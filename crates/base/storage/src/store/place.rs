@@ -41,7 +41,6 @@ pub(super) fn family_of(key: &[u8]) -> &'static str {
             Some(SLOTS),
             kind::INTERACTION | kind::SEEN | kind::NOTABLE | kind::STRAND_INTERACTION,
         )
-        | (Some(IDENTITY), graph::SOURCE_STRAND)
         | (Some(ANCHORS), kind::OF_THING | kind::OUTBOX)
         | (Some(LOCAL), _) => HISTORY,
         _ => ROWS,

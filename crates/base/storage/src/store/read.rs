@@ -63,6 +63,11 @@ pub trait Read {
         Ok(self.get(&partition.vertex_key(vertex))?.map(Arc::new))
     }
 
+    /// The same, or only its [`Outline`](acquaint_identity::Outline).
+    fn outline(&self, partition: PartitionId, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.vertex(partition, vertex)
+    }
+
     /// Several of them at once, in the order of their ids.
     fn vertices(
         &self,

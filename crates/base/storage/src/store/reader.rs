@@ -1,8 +1,9 @@
 //! Reads records from the cache of rows and from RocksDB.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use acquaint_priority::yield_to_lookups;
 use rocksdb::{DB, ReadOptions, ReadTier, Snapshot};
@@ -28,6 +29,8 @@ pub(crate) struct Records<'a> {
     pub(crate) changes: &'a Changes,
     pub(crate) cache: &'a RowCache,
     pub(crate) damage: &'a Damage,
+    /// The number of records that the ended readers have asked for.
+    pub(crate) read: &'a AtomicU64,
 }
 
 impl Records<'_> {
@@ -50,12 +53,28 @@ pub(crate) struct Reader<'a> {
     /// The snapshot, with the time before it on the clock of the footprints.
     snapshot: Option<(Snapshot<'a>, u64)>,
     is_memory_only: bool,
+    /// The records that it has asked for. They join the shared count once, at its end.
+    read: Cell<u64>,
+}
+
+impl Drop for Reader<'_> {
+    fn drop(&mut self) {
+        if self.read.get() > 0 {
+            self.records.read.fetch_add(self.read.get(), Ordering::Relaxed);
+        }
+    }
 }
 
 impl<'a> Reader<'a> {
     /// Without a snapshot, the caller must be the only writer of the rows that it reads.
     pub(crate) fn new(records: Records<'a>, snapshot: Option<(Snapshot<'a>, u64)>) -> Self {
-        Self { records, options: OnceCell::new(), snapshot, is_memory_only: false }
+        Self {
+            records,
+            options: OnceCell::new(),
+            snapshot,
+            is_memory_only: false,
+            read: Cell::new(0),
+        }
     }
 
     /// Makes a record that is not in memory an error.
@@ -84,6 +103,11 @@ impl<'a> Reader<'a> {
         self.options.get_or_init(|| self.restricted(ReadOptions::default()))
     }
 
+    /// Counts a record, whether it is cached, stored or absent.
+    pub(super) fn count(&self) {
+        self.read.update(|read| read + 1);
+    }
+
     fn at(&self) -> u64 {
         self.snapshot.as_ref().map_or_else(|| self.records.changes.now(), |(_, at)| *at)
     }
@@ -95,6 +119,7 @@ impl<'a> Reader<'a> {
         read: impl FnOnce(Option<&[u8]>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         yield_to_lookups();
+        self.count();
         let (records, at) = (self.records, self.at());
         let cache_key = CacheKey::of_row(key);
         if let Some(value) = cache_key.and_then(|key| records.cached(key, at)) {
@@ -122,7 +147,10 @@ impl<'a> Reader<'a> {
             // A batched read of RocksDB 11 fetches blocks from the disk, whatever its read tier.
             if keys.len() <= SINGLE_GETS_MAX || self.is_memory_only {
                 self.get(key, |value| value.map_or(Ok(()), |value| read(index, value)))?;
-            } else if let Some(value) = cached() {
+                continue;
+            }
+            self.count();
+            if let Some(value) = cached() {
                 value.map_or(Ok(()), |value| read(index, &value))?;
             } else {
                 missing.push((index, key));
@@ -178,6 +206,7 @@ impl<'a> Reader<'a> {
         };
         let at = self.at();
         if let Some(cached) = self.records.cached(entry, at) {
+            self.count();
             let mut rest = cached.as_deref().unwrap_or_default();
             while let (Some(key), Some(value)) = (next_part(&mut rest), next_part(&mut rest))
                 && visit(key, value).is_continue()

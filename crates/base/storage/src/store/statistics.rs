@@ -32,6 +32,8 @@ pub struct StoreStatistics {
     pub written_records: u64,
     /// The size of these records before compression, without flushes and compactions.
     pub written_bytes: u64,
+    /// The records that were read, cached and absent ones included. The logs do not count.
+    pub read_records: u64,
     /// The interactions that this process has decoded, from any of its stores.
     pub decoded_interactions: u64,
     /// The time that writes have waited for flushes and compactions.
@@ -69,6 +71,7 @@ impl Store {
             flushed_bytes: count(Ticker::FlushWriteBytes),
             written_records: count(Ticker::NumberKeysWritten),
             written_bytes: count(Ticker::BytesWritten),
+            read_records: self.inner.read_records.load(Ordering::Relaxed),
             decoded_interactions: InteractionRow::decoded(),
             stalled: Duration::from_micros(count(Ticker::StallMicros)),
             cache_bytes: self.cache().get_usage() as u64 + self.row_cache().bytes(),

@@ -34,7 +34,7 @@ fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
         5 => Key::RollupOverflow { slot, workspace, anchor, day: None },
         6 => Key::Vertex { group: GroupId::Identity(0), workspace, epoch: 1, vertex },
         7 => graph(RowKey::Link { vertex, rank: Rank(1), neighbour: KeyId(other) }),
-        8 => graph(RowKey::Identifier { id: acquaint_identity::IdentifierId(anchor.0) }),
+        8 => graph(RowKey::Spelling { id: acquaint_identity::IdentifierId(anchor.0) }),
         9 => graph(RowKey::Candidate { vertex, other: KeyId(other) }),
         10 => Key::Outbox { group: ANCHORS, index: id.into(), seq: number.into() },
         _ => Key::Node { node: number.into() },

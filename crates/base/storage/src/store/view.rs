@@ -6,6 +6,8 @@ use std::{
     sync::Arc,
 };
 
+use acquaint_identity::{KeyId, Outline, Vertex};
+use acquaint_profile::rollup::Fields;
 use acquaint_profile::{IdentifierId, WorkspaceId};
 use rocksdb::ReadOptions;
 
@@ -20,8 +22,8 @@ use super::{
 };
 use crate::row::Head;
 use crate::{
-    Anchor, Error, GroupId, Key, KeyRange, StateMeta,
-    codec::{self, Stored},
+    Anchor, Error, GroupId, Key, KeyRange, PartitionId, StateMeta,
+    codec::{self, Body, Stored},
     keys::Meta,
     row::PositionRow,
 };
@@ -311,16 +313,30 @@ impl<'a> View<'a> {
         order: Order,
         limit: usize,
     ) -> Result<Vec<Vec<u8>>, Error> {
-        let mut keys = Vec::new();
-        if limit == 0 {
-            return Ok(keys);
-        }
         let wanted = Wanted { rows_max: limit, has_values: false, ..Wanted::ALL };
-        self.read_range(range, order, wanted, &mut |key, _| {
-            keys.push(key.to_vec());
-            if keys.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
-        Ok(keys)
+        self.first_rows(range, order, wanted, |key, _| key.to_vec())
+    }
+
+    /// The results of `read` for as many rows of a range as are wanted.
+    fn first_rows<T>(
+        &self,
+        range: &KeyRange,
+        order: Order,
+        wanted: Wanted,
+        read: impl Fn(&[u8], &[u8]) -> T,
+    ) -> Result<Vec<T>, Error> {
+        let mut rows = Vec::new();
+        if wanted.rows_max > 0 {
+            self.read_range(range, order, wanted, &mut |key, value| {
+                rows.push(read(key, value));
+                if rows.len() < wanted.rows_max {
+                    ControlFlow::Continue(())
+                } else {
+                    ControlFlow::Break(())
+                }
+            })?;
+        }
+        Ok(rows)
     }
 
     /// The last entry of a group that the rows of this view include, or 0.
@@ -375,19 +391,18 @@ impl Read for View<'_> {
         range: &KeyRange,
         limit: usize,
     ) -> Result<Vec<(Key, T)>, Error> {
-        let mut records = Vec::new();
-        if limit > 0 {
-            let wanted = Wanted { rows_max: limit, ..Wanted::ALL };
-            self.read_range(range, Order::Ascending, wanted, &mut |key, value| {
-                records.push(Key::decode(key).and_then(|key| Ok((key, self.glance(value)?))));
-                if records.len() < limit {
-                    ControlFlow::Continue(())
-                } else {
-                    ControlFlow::Break(())
-                }
-            })?;
-        }
-        records.into_iter().collect()
+        let wanted = Wanted { rows_max: limit, ..Wanted::ALL };
+        let read = |key: &[u8], value: &[u8]| Ok((Key::decode(key)?, self.glance(value)?));
+        self.first_rows(range, Order::Ascending, wanted, read)?.into_iter().collect()
+    }
+
+    fn outline(&self, partition: PartitionId, vertex: KeyId) -> Result<Option<Arc<Vertex>>, Error> {
+        self.get_bytes(&partition.vertex_key(vertex), |bytes| {
+            let mut body = Body::of::<Vertex>(bytes)?;
+            let outline: Outline = body.next()?;
+            self.refund(body.bytes_left() as u64);
+            Ok(Arc::new(outline.into()))
+        })
     }
 
     fn head(&self, anchor: Anchor) -> Result<Arc<Head>, Error> {
@@ -406,19 +421,7 @@ impl Read for View<'_> {
         order: Order,
         limit: usize,
     ) -> Result<Vec<RowBytes>, Error> {
-        let mut rows = Vec::new();
-        if limit == 0 {
-            return Ok(rows);
-        }
-        self.read_range(
-            range,
-            order,
-            Wanted { rows_max: limit, ..Wanted::ALL },
-            &mut |key, value| {
-                rows.push((key.to_vec(), value.to_vec()));
-                if rows.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-            },
-        )?;
-        Ok(rows)
+        let wanted = Wanted { rows_max: limit, ..Wanted::ALL };
+        self.first_rows(range, order, wanted, |key, value| (key.to_vec(), value.to_vec()))
     }
 }

@@ -34,6 +34,7 @@ impl<'a> Reader<'a> {
             };
             let Some(((key, record), at)) = next else { return Ok(()) };
             yield_to_lookups();
+            self.count();
             if visit(key, expander.value(record)?).is_break() {
                 return Ok(());
             }

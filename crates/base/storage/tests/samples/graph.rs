@@ -45,7 +45,7 @@ fn vertices() -> [(&'static str, Vertex); 2] {
         |rank, byte| EvidenceIdentifier { rank: Rank(rank), ..super::evidence_identifier(byte) };
     let mut identifiers = vec![identifier(0, 0x11), identifier(1, 0x22)];
     identifiers[0].canonical = "u-1".to_owned();
-    let evidence = Evidence { identifiers, ..super::evidence() };
+    let evidence = Evidence { anchor: identifiers[0].id, identifiers, ..super::evidence() };
     let effects = Resolver::new(&Memory::default(), &rules).observe(&[evidence]).unwrap();
     let of_rank = |rank| {
         let mut records = effects.vertices.iter().filter_map(|(_, record)| record.as_deref());

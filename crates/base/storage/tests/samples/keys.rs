@@ -14,17 +14,24 @@ fn graph() -> Vec<(&'static str, identity::RowKey)> {
         (StrandId([0x33; 16]), SourceId([0x44; 16]), identity::IdentifierId([0x55; 16]));
     let (value, rank) = (ValueId([0x66; 16]), Rank(7));
     vec![
-        ("graph.evidence", RowKey::Evidence { strand, source }),
-        ("graph.source-strand", RowKey::SourceStrand { source, strand }),
+        ("graph.evidence", RowKey::Evidence { anchor: vertex, strand, source }),
+        ("graph.withheld", RowKey::Withheld { source, strand }),
         (
             "graph.vertex-evidence",
-            RowKey::VertexEvidence { vertex, trust: identity::Trust::Server, strand, source },
+            RowKey::VertexEvidence {
+                vertex,
+                trust: identity::Trust::Server,
+                strand,
+                source,
+                anchor: other,
+            },
         ),
         ("graph.node", RowKey::Vertex { vertex }),
         ("graph.link", RowKey::Link { vertex, rank, neighbour: other }),
         ("graph.first-name", RowKey::Trait { vertex, kind: TraitKind::FirstName, value }),
         ("graph.birth-date", RowKey::Trait { vertex, kind: TraitKind::BirthDate, value }),
-        ("graph.identifier", RowKey::Identifier { id }),
+        ("graph.identifier", RowKey::Identifier { vertex, id }),
+        ("graph.spelling", RowKey::Spelling { id }),
         ("graph.profile", RowKey::Profile { root: vertex }),
         ("graph.member", RowKey::Member { holder: vertex, vertex: other, id, strand }),
         ("graph.candidate", RowKey::Candidate { vertex, other }),

@@ -62,7 +62,7 @@ fn add_feed(frozen: &mut Frozen) {
     };
     let id = identity::IdentifierId([1; 16]);
     let changes = [
-        identity::Cause::Strand(identity::StrandId(STRAND.0)),
+        identity::Cause::Strand(id, identity::StrandId(STRAND.0)),
         identity::Cause::Undo(identity::FactId([0xFA; 16])),
         identity::Cause::Step,
         identity::Cause::Rules(300),

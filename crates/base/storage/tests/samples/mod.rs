@@ -220,7 +220,7 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
     let key = Some("a@example.com".to_owned());
     let mut rows = vec![
         ("evidence", RowValue::from(evidence())),
-        ("source", RowValue::from(identity::Source("web-key".to_owned()))),
+        ("spelling", RowValue::Spelling(vertex)),
         ("mark", RowValue::Mark),
         (
             "node",
@@ -276,7 +276,6 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
         (
             "identifier",
             RowValue::from(identity::IdentifierRow {
-                vertex,
                 canonical: "a+tag@example.com".to_owned(),
                 key: key.clone(),
                 references: 2,
@@ -326,6 +325,7 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
                 building: Some(identity::BuildingEpoch {
                     epoch: 300,
                     cursor: identity::BuildCursor::Evidence(Some((
+                        vertex,
                         identity::StrandId(STRAND.0),
                         identity::SourceId([0x55; 16]),
                     ))),
@@ -395,6 +395,7 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
         (
             "pending",
             RowValue::from(identity::PendingRow {
+                anchor: Some(vertex),
                 after: Some(identity::RowKey::CoOccurrence { vertex, other }),
                 attempts: 3,
             }),

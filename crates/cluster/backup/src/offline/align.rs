@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{Evidence, FactId, RowPrefix, RowValue, Statement};
+use acquaint_identity::{Evidence, FactId, Reader, RowKey, RowPrefix, RowValue, Statement};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 use acquaint_replica::FIRST_EPOCH;
 use acquaint_storage::command::{
@@ -15,7 +15,9 @@ use acquaint_storage::row::{
     Causes, FeedPosition, IdentityRow, OutboxRecord, OutboxRow, RefoldsRow, RevokedScope,
     WatermarkRow,
 };
-use acquaint_storage::{Anchor, GroupId, Key, KeyRange, MessageHash, Read, Slot};
+use acquaint_storage::{
+    Anchor, Graph, GroupId, Key, KeyRange, MessageHash, PartitionId, Read, Slot,
+};
 
 use super::{Offline, PAGE_ROWS};
 use crate::Error;
@@ -151,29 +153,44 @@ impl Offline {
     /// Makes the evidence equal to the strands, by reading all of both. On a survivor, identity can
     /// be ahead of the anchors, or behind a trimmed outbox.
     pub fn align_evidence(&mut self) -> Result<(), Error> {
-        let from = GroupId::Anchors(0);
         for (workspace, identity) in self.workspaces()? {
-            self.for_pages(inputs(identity, workspace, &RowPrefix::Evidence), |offline, rows| {
-                let mut retractions = Vec::new();
-                for (_, IdentityRow(row)) in rows {
-                    if let RowValue::Evidence(known) = row
-                        && !offline.has_strand(workspace, &known)?
-                    {
-                        // Empty evidence of a later revision deletes the row.
-                        let revision = known.revision.saturating_add(1);
-                        retractions.push((
-                            workspace,
-                            Evidence { revision, ..known.without_contributions() },
-                        ));
-                    }
-                }
-                offline.observe(identity, from, retractions.into_iter())
-            })?;
+            for evidence in [RowPrefix::Evidence, RowPrefix::AllWithheld] {
+                self.retract_strays(identity, workspace, &evidence)?;
+            }
             for slot in (0..Slot::COUNT).filter_map(Slot::new) {
                 self.observe_strands(identity, KeyRange::heads(slot, workspace))?;
             }
         }
         Ok(())
+    }
+
+    /// Retracts the evidence in a range that no strand has.
+    fn retract_strays(
+        &mut self,
+        identity: GroupId,
+        workspace: WorkspaceId,
+        range: &RowPrefix,
+    ) -> Result<(), Error> {
+        let first = PartitionId { group: identity, workspace, epoch: FIRST_EPOCH };
+        let epochs = Graph::new(&self.store.view(), first).get(&RowKey::Epochs)?;
+        let Some(RowValue::Epochs(epochs)) = epochs else { return Ok(()) };
+        let (serving, mut after) = (PartitionId { epoch: epochs.serving, ..first }, None);
+        loop {
+            let page =
+                Graph::new(&self.store.view(), serving).scan(range, after.as_ref(), PAGE_ROWS)?;
+            let Some((last, _)) = page.last() else { return Ok(()) };
+            after = Some(*last);
+            let mut retractions = Vec::new();
+            for known in page.into_iter().filter_map(|(_, row)| row.into_evidence()) {
+                if !self.has_strand(workspace, &known)? {
+                    // Empty evidence of a later revision deletes the row.
+                    let revision = known.revision.saturating_add(1);
+                    let empty = Evidence { revision, ..known.without_contributions() };
+                    retractions.push((workspace, empty));
+                }
+            }
+            self.observe(identity, GroupId::Anchors(0), retractions.into_iter())?;
+        }
     }
 
     /// Applies the evidence of all strands under a range of heads.

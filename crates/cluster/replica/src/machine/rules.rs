@@ -146,7 +146,8 @@ pub(super) fn advance(
     let (partition, mut epochs) = (serving_rules.partition, serving_rules.epochs.clone());
     if let Some((next, cursor)) = serving_rules.building() {
         let rules = known.rules(batch, next)?;
-        let advance = EpochBuild::new(&Graph::new(&*batch, next), &rules, cursor).advance()?;
+        let (serving, building) = (Graph::new(&*batch, partition), Graph::new(&*batch, next));
+        let advance = EpochBuild::new(&building, &rules, cursor).advance(&serving)?;
         next.write(advance.effects.vertices, advance.effects.writes, batch);
         if cursor != advance.cursor {
             epochs.building = Some(BuildingEpoch { epoch: next.epoch, cursor: advance.cursor });

@@ -41,6 +41,11 @@ const COUNTERS: &[Declared<f64>] = &[
         |store| store.written_bytes as f64,
     ),
     (
+        "acquaint_store_read_records_total",
+        "Records that were read, from a cache or not, for requests and for background work.",
+        |store| store.read_records as f64,
+    ),
+    (
         "acquaint_store_decoded_interactions_total",
         "Stored interactions that were decoded, for requests and for background work.",
         |store| store.decoded_interactions as f64,

@@ -148,7 +148,7 @@ impl Authority {
         }
         let mut describes = Flags::new();
         for (vertex, _) in vertices {
-            describes.push(!graph.is_claim(&evidence.index_key(*vertex))?);
+            describes.push(!graph.is_claim(&graph.index_key(evidence, *vertex))?);
         }
         Ok(Self::new(graph, evidence, vertices, describes, guesses))
     }

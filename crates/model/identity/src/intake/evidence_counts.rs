@@ -195,7 +195,7 @@ fn index_evidence<E>(
         if was == is {
             continue;
         }
-        let key = evidence.index_key(*vertex);
+        let key = graph.index_key(evidence, *vertex);
         match is {
             Some(true) => graph.put(key, RowValue::Mark)?,
             Some(false) => graph.put(key, RowValue::Claimed)?,
@@ -277,7 +277,7 @@ pub(crate) fn review<E>(
     let rows = graph.scan(&RowPrefix::VertexEvidence(vertex), after.as_ref(), REVIEWED_MAX)?;
     let mut last = (rows.len() == REVIEWED_MAX).then(|| rows.last().map(|(key, _)| *key)).flatten();
     for (key, value) in rows {
-        let RowKey::VertexEvidence { trust: of_evidence, strand, source, .. } = key else {
+        let RowKey::VertexEvidence { trust: of_evidence, .. } = key else {
             continue;
         };
         // Evidence of servers comes last, and has authority over all but the guesses of an alias.
@@ -291,7 +291,7 @@ pub(crate) fn review<E>(
             _ => of_evidence < trust,
         };
         if is_claim != lacks_authority
-            && let Some(evidence) = graph.evidence(&RowKey::Evidence { strand, source })?
+            && let Some(evidence) = graph.indexed_evidence(&key)?
         {
             recount(graph, &evidence, work)?;
         }

@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use crate::intake::{safeguards, sessions};
 use crate::model::{
-    EvidenceIdentifier, IdentifierRow, KeyId, MatchingKey, ProfileRow, RowKey, Scope, SortedMap,
-    Stage, VertexRow,
+    EvidenceIdentifier, IdentifierId, IdentifierRow, KeyId, MatchingKey, ProfileRow, RowKey,
+    RowPrefix, RowValue, Scope, SortedMap, Stage, VertexRow,
 };
 use crate::ownership::membership::{
-    ALL_STRANDS, detach, member_key, next_identifier, put_full_member, release_owned,
+    ALL_STRANDS, detach, member_key, put_full_member, release_owned,
 };
 use crate::people::candidates::remove_candidates;
 use crate::people::co_occurrence;
@@ -27,14 +27,13 @@ pub(crate) fn add_reference<E>(
     let key = graph.key_of(identifier);
     // No identifier exists without its vertex.
     let known = if graph.vertex(key.vertex)?.is_some() {
-        graph.identifier(identifier.id)?.map(Arc::unwrap_or_clone)
+        graph.identifier(key.vertex, identifier.id)?.map(Arc::unwrap_or_clone)
     } else {
         create_vertex(graph, identifier, &key, work)?;
         None
     };
     let is_new = known.is_none();
     let mut row = known.unwrap_or_else(|| IdentifierRow {
-        vertex: key.vertex,
         canonical: identifier.canonical.clone(),
         key: (key.value != identifier.canonical).then(|| key.value.clone()),
         references: 0,
@@ -57,10 +56,18 @@ pub(crate) fn add_reference<E>(
         }
     }
     if is_new {
+        if let Some(spelling) = spelling_key(key.vertex, identifier.id) {
+            graph.put(spelling, RowValue::Spelling(key.vertex))?;
+        }
         invalidate::identifiers_changed(graph, key.vertex, work)?;
     }
-    graph.put(RowKey::Identifier { id: identifier.id }, row)?;
+    graph.put(RowKey::Identifier { vertex: key.vertex, id: identifier.id }, row)?;
     sessions::counts_changed(graph, key.vertex, work)
+}
+
+/// The key of the row that leads from an identifier to its vertex, unless its id does so.
+fn spelling_key(vertex: KeyId, id: IdentifierId) -> Option<RowKey> {
+    (id.0 != vertex.0).then_some(RowKey::Spelling { id })
 }
 
 /// Creates a vertex, alone in its profile.
@@ -96,45 +103,47 @@ pub(crate) fn remove_reference<E>(
     is_anchor: bool,
     work: &mut Worklist,
 ) -> Result<(), E> {
-    let Some(row) = graph.identifier(identifier.id)? else {
+    let of = graph.key_of(identifier).vertex;
+    let Some(row) = graph.identifier(of, identifier.id)? else {
         return Ok(());
     };
     let mut row = Arc::unwrap_or_clone(row);
     row.references -= 1;
     row.anchors -= u32::from(is_anchor);
-    let Some(vertex) = graph.vertex_mut(row.vertex)? else {
+    let Some(vertex) = graph.vertex_mut(of)? else {
         return Ok(());
     };
     vertex.references -= 1;
     let (holders, rank, is_last) = (vertex.holders.clone(), vertex.rank, vertex.references == 0);
-    sessions::counts_changed(graph, row.vertex, work)?;
-    let key = RowKey::Identifier { id: identifier.id };
+    sessions::counts_changed(graph, of, work)?;
+    let key = RowKey::Identifier { vertex: of, id: identifier.id };
     if row.references > 0 {
         for (holder, scope) in &holders {
-            put_full_member(graph, *holder, (row.vertex, rank), (identifier.id, &row), scope)?;
+            put_full_member(graph, *holder, (of, rank), (identifier.id, &row), scope)?;
         }
         graph.put(key, row)?;
         return Ok(());
     }
     if is_last {
-        remove_vertex(graph, row.vertex, work)?;
+        remove_vertex(graph, of, work)?;
     }
     graph.delete(key)?;
+    if let Some(spelling) = spelling_key(of, identifier.id) {
+        graph.delete(spelling)?;
+    }
     for holder in holders.keys() {
-        graph.delete(member_key(*holder, row.vertex, identifier.id, ALL_STRANDS))?;
+        graph.delete(member_key(*holder, of, identifier.id, ALL_STRANDS))?;
     }
     if is_last {
         return Ok(());
     }
-    // Members are in order of id: the first is the smallest.
-    let Some(home) = holders.keys().next() else {
-        return Ok(());
-    };
-    let smallest = next_identifier(graph, *home, row.vertex, None)?;
-    if let (Some(id), Some(vertex)) = (smallest, graph.vertex_mut(row.vertex)?) {
+    let smallest = graph.scan(&RowPrefix::Identifiers(of), None, 1)?.pop();
+    if let (Some((RowKey::Identifier { id, .. }, _)), Some(vertex)) =
+        (smallest, graph.vertex_mut(of)?)
+    {
         vertex.canonical = id;
     }
-    invalidate::identifiers_changed(graph, row.vertex, work)
+    invalidate::identifiers_changed(graph, of, work)
 }
 
 /// Removes a vertex without references. Its links and traits disappeared with the evidence.

@@ -7,7 +7,7 @@
 //! - The decision is a function of the counts in the row. The review of the vertex stores it.
 
 use crate::intake::bonds::Counted;
-use crate::model::{KeyId, RowKey, RowPrefix, Stage, Trust, VertexRow};
+use crate::model::{KeyId, RowPrefix, Stage, Trust, VertexRow};
 use crate::store::bonds::End;
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
@@ -89,9 +89,7 @@ pub(crate) fn aliased_login<E>(
     let rows = graph.scan(&prefix, None, ALIASES_READ_MAX + 1)?;
     let mut logins = Vec::new();
     for (key, _) in &rows {
-        if let RowKey::VertexEvidence { strand, source, .. } = *key
-            && let Some(evidence) = graph.evidence(&RowKey::Evidence { strand, source })?
-        {
+        if let Some(evidence) = graph.indexed_evidence(key)? {
             let is_login = |end: &End| end.0 != vertex && graph.rules.namespace(end.1).exclusive;
             logins.extend(graph.vertices_of(&evidence).into_iter().filter(is_login));
         }

@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{FactId, IdentifierId, KeyId, RowKey, RowValue, StrandId, Vertex};
+use crate::model::{Evidence, FactId, IdentifierId, KeyId, RowKey, RowValue, StrandId, Vertex};
 
 /// The cause of a change of profiles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Cause {
-    /// New evidence of a strand.
-    Strand(StrandId),
+    /// New evidence of a strand, with its anchor.
+    Strand(IdentifierId, StrandId),
     /// Evidence of a strand that was retracted.
-    Retracted(StrandId),
+    Retracted(IdentifierId, StrandId),
     /// An operator fact.
     Fact(FactId),
     /// The withdrawal of an operator fact.
@@ -40,6 +40,14 @@ pub struct ProfileChange {
     pub cause: Cause,
 }
 
+/// Evidence that is counted from now on, in this state, or no longer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct EvidenceChange {
+    pub(crate) key: RowKey,
+    pub(crate) evidence: Arc<Evidence>,
+    pub(crate) is_counted: bool,
+}
+
 /// A decision of the resolver.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effects {
@@ -48,6 +56,8 @@ pub struct Effects {
     pub vertices: Vec<(KeyId, Option<Arc<Vertex>>)>,
     /// The same for loose rows: one entry per key, in an order that is the same on all replicas.
     pub writes: Vec<(RowKey, Option<RowValue>)>,
+    /// The changes of the counted evidence in their order, which a build of other rules follows.
+    pub evidence: Vec<EvidenceChange>,
     /// Profiles that changed, in order of their old ids.
     pub changes: Vec<ProfileChange>,
     /// The ids of the profiles whose members changed: identifiers, assets, strands, or the days on

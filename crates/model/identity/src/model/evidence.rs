@@ -17,9 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{
-    Contribution, Day, IdentifierId, KeyId, Moment, Rank, RowKey, Source, StrandId,
-};
+use crate::model::{Contribution, Day, IdentifierId, Moment, Rank, RowKey, Source, StrandId};
 
 /// The limit of distinct first names, and of distinct birth dates, per (strand, source). More than
 /// this is a shared device or a broken sender, and both are detected long before.
@@ -191,15 +189,9 @@ impl Evidence {
         is_later
     }
 
-    /// The key of its row.
-    pub(crate) fn key(&self) -> RowKey {
-        RowKey::Evidence { strand: self.strand, source: self.source.id() }
-    }
-
-    /// The key of the index entry under one of its vertices.
-    pub(crate) fn index_key(&self, vertex: KeyId) -> RowKey {
-        let (trust, strand, source) = (self.trust, self.strand, self.source.id());
-        RowKey::VertexEvidence { vertex, trust, strand, source }
+    /// The key of its row while its source is revoked.
+    pub(crate) fn withheld_key(&self) -> RowKey {
+        RowKey::Withheld { source: self.source.id(), strand: self.strand }
     }
 
     /// Whether it has a name or a birth date.

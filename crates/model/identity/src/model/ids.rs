@@ -82,7 +82,7 @@ macro_rules! id {
 
 id! {
     /// A vertex of the graph: the keyed hash of a matching key. Identifiers with the same matching
-    /// key (`a+x@mail` and `a@mail`) are one vertex.
+    /// key (`a+x@mail` and `a@mail`) are one vertex. It can have the bytes of one of their ids.
     KeyId
 }
 id! {

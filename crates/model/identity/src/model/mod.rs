@@ -30,7 +30,7 @@ mod view;
 pub use build_cursor::BuildCursor;
 pub use contribution::{Contribution, Moment};
 pub use description::Description;
-pub use effects::{Cause, Effects, ProfileChange};
+pub use effects::{Cause, Effects, EvidenceChange, ProfileChange};
 pub use evidence::{DAYS_MAX, Evidence, EvidenceIdentifier, TRAIT_VALUES_MAX, Trust};
 pub use explanation::{
     Contradiction, Explanation, LinkRule, Reason, Refused, Sighting, Step, Stopped,
@@ -46,7 +46,7 @@ pub use matching::{
 };
 pub use merge::{Beginning, Doubt, Merge, Origin};
 pub use placement::{Class, DayRange, OwnershipPeriod, Placement, Scope};
-pub use reader::Reader;
+pub use reader::{Reader, SourcePage};
 pub use row_key::{RowKey, RowPrefix, TraitKind};
 pub(crate) use rules::Reach;
 pub use rules::{NamespaceRule, Rules, Sharing};
@@ -62,7 +62,7 @@ pub use tables::{
     IdentifierRow, LinkRow, LoginRow, MemberRow, PendingRow, ProfileRow, RetiringEpoch, RevokedRow,
     RowValue, RulesRow, TraitRow, VertexRow,
 };
-pub use vertex::Vertex;
+pub use vertex::{Outline, Vertex};
 pub(crate) use vertex::{Row, Table, Tables};
 pub use view::{
     Candidate, EXTENT_ROWS_MAX, HubSide, IDENTIFIERS_SHOWN_MAX, Lookup, Member, MemberIdentifier,

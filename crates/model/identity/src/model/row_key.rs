@@ -23,20 +23,26 @@ pub enum TraitKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the fields are the ids that their types name")]
 pub enum RowKey {
-    /// The evidence of one (strand, source).
-    Evidence { strand: StrandId, source: SourceId },
-    /// The index of a source's strands, for revoking the source. The value is the plain source.
-    SourceStrand { source: SourceId, strand: StrandId },
+    /// The counted evidence of one (strand, source), under the vertex of its anchor.
+    Evidence { anchor: KeyId, strand: StrandId, source: SourceId },
+    /// The evidence of a revoked source. It is not counted, so it has no vertices.
+    Withheld { source: SourceId, strand: StrandId },
     /// The index of the counted evidence that contains a vertex, the least trusted first.
-    VertexEvidence { vertex: KeyId, trust: Trust, strand: StrandId, source: SourceId },
+    VertexEvidence {
+        vertex: KeyId,
+        trust: Trust,
+        strand: StrandId,
+        source: SourceId,
+        anchor: KeyId,
+    },
     /// A vertex: its counts, its class and its owner.
     Vertex { vertex: KeyId },
     /// A neighbour of a vertex, ordered by the rank of the neighbour.
     Link { vertex: KeyId, rank: Rank, neighbour: KeyId },
     /// A first name or birth date that was seen with a vertex.
     Trait { vertex: KeyId, kind: TraitKind, value: ValueId },
-    /// An identifier: its vertex and its plain value.
-    Identifier { id: IdentifierId },
+    /// An identifier of a vertex, with its plain value.
+    Identifier { vertex: KeyId, id: IdentifierId },
     /// A profile, stored under its root.
     Profile { root: KeyId },
     /// An entry of the holder, a vertex that forms a profile. With a zero strand the entry is an
@@ -74,6 +80,8 @@ pub enum RowKey {
     SafeguardCount,
     /// The safeguards in force about a vertex, which need not exist.
     Safeguards { vertex: KeyId },
+    /// The vertex of an identifier, if the two have different ids.
+    Spelling { id: IdentifierId },
 }
 
 impl RowKey {
@@ -83,14 +91,25 @@ impl RowKey {
         Self::Trait { vertex, kind: TraitKind::Seen, value: ValueId::of("") }
     }
 
-    /// Whether the row is an input: evidence, facts and rules. Inputs are stored once. All other
-    /// tables exist once per epoch of the rules.
+    /// The key of the evidence that an entry in the index of a vertex names.
+    pub(crate) fn indexed(&self) -> Option<Self> {
+        let Self::VertexEvidence { anchor, strand, source, .. } = *self else { return None };
+        Some(Self::Evidence { anchor, strand, source })
+    }
+
+    /// The entry of the same evidence in the index of another vertex.
+    pub(crate) fn indexed_under(&self, vertex: KeyId) -> Option<Self> {
+        let Self::VertexEvidence { trust, strand, source, anchor, .. } = *self else { return None };
+        Some(Self::VertexEvidence { vertex, trust, strand, source, anchor })
+    }
+
+    /// Whether the row is an input that all epochs of the rules share: facts, rules and withheld
+    /// evidence. All other tables exist once per epoch.
     #[must_use]
     pub fn is_input(&self) -> bool {
         matches!(
             self,
-            Self::Evidence { .. }
-                | Self::SourceStrand { .. }
+            Self::Withheld { .. }
                 | Self::Fact { .. }
                 | Self::Rules { .. }
                 | Self::Revoked { .. }
@@ -104,10 +123,16 @@ impl RowKey {
 pub enum RowPrefix {
     /// All evidence that counts.
     Evidence,
-    /// The evidence of one strand.
-    EvidenceOf(StrandId),
-    /// The strands of a source.
-    SourceStrands(SourceId),
+    /// The evidence whose anchor is in a vertex.
+    EvidenceUnder(KeyId),
+    /// The evidence of one of these strands.
+    EvidenceOf(KeyId, StrandId),
+    /// The evidence of a revoked source.
+    Withheld(SourceId),
+    /// The evidence of all revoked sources.
+    AllWithheld,
+    /// The identifiers of a vertex.
+    Identifiers(KeyId),
     /// The evidence that contains a vertex.
     VertexEvidence(KeyId),
     /// All vertices.
@@ -165,6 +190,7 @@ impl RowPrefix {
     pub(crate) fn is_whole_table(&self) -> bool {
         match self {
             Self::Evidence
+            | Self::AllWithheld
             | Self::Vertices
             | Self::Profiles
             | Self::Facts
@@ -172,8 +198,10 @@ impl RowPrefix {
             | Self::AllMembers
             | Self::AllCandidates
             | Self::Attributions => true,
-            Self::EvidenceOf(_)
-            | Self::SourceStrands(_)
+            Self::EvidenceUnder(_)
+            | Self::EvidenceOf(..)
+            | Self::Withheld(_)
+            | Self::Identifiers(_)
             | Self::VertexEvidence(_)
             | Self::Links(_)
             | Self::LinksTowards(..)
@@ -199,17 +227,18 @@ impl RowPrefix {
         let link = |vertex, rank| RowKey::Link { vertex, rank, neighbour: none };
         let member =
             |holder, vertex| RowKey::Member { holder, vertex, id: IdentifierId(ZERO), strand };
+        let indexed =
+            |vertex, trust| RowKey::VertexEvidence { vertex, trust, strand, source, anchor: none };
         let pending = |of| RowKey::Pending { of, stage: Stage(0) };
         match *self {
-            Self::Evidence => RowKey::Evidence { strand, source },
-            Self::EvidenceOf(strand) => RowKey::Evidence { strand, source },
-            Self::SourceStrands(source) => RowKey::SourceStrand { source, strand },
-            Self::VertexEvidence(vertex) => {
-                RowKey::VertexEvidence { vertex, trust: Trust::Public, strand, source }
-            }
-            Self::VertexEvidenceOf(vertex, trust) => {
-                RowKey::VertexEvidence { vertex, trust, strand, source }
-            }
+            Self::Evidence => RowKey::Evidence { anchor: none, strand, source },
+            Self::EvidenceUnder(anchor) => RowKey::Evidence { anchor, strand, source },
+            Self::EvidenceOf(anchor, strand) => RowKey::Evidence { anchor, strand, source },
+            Self::Withheld(source) => RowKey::Withheld { source, strand },
+            Self::AllWithheld => RowKey::Withheld { source, strand },
+            Self::Identifiers(vertex) => RowKey::Identifier { vertex, id: IdentifierId(ZERO) },
+            Self::VertexEvidence(vertex) => indexed(vertex, Trust::Public),
+            Self::VertexEvidenceOf(vertex, trust) => indexed(vertex, trust),
             Self::Claims(vertex) => RowKey::Claim { vertex, rank: Rank(0), neighbour: none },
             Self::ClaimsTowards(vertex, rank) => RowKey::Claim { vertex, rank, neighbour: none },
             Self::Mails(vertex) => RowKey::Mail { vertex, rank: Rank(0), neighbour: none },
@@ -239,6 +268,7 @@ impl RowPrefix {
     pub fn contains(&self, key: &RowKey) -> bool {
         match (self, key) {
             (Self::Evidence, RowKey::Evidence { .. })
+            | (Self::AllWithheld, RowKey::Withheld { .. })
             | (Self::Vertices, RowKey::Vertex { .. })
             | (Self::Profiles, RowKey::Profile { .. })
             | (Self::Facts, RowKey::Fact { .. })
@@ -246,12 +276,16 @@ impl RowPrefix {
             | (Self::AllMembers, RowKey::Member { .. })
             | (Self::AllCandidates, RowKey::Candidate { .. })
             | (Self::Attributions, RowKey::Attribution { .. }) => true,
-            (Self::EvidenceOf(a), RowKey::Evidence { strand, .. }) => a == strand,
-            (Self::SourceStrands(a), RowKey::SourceStrand { source, .. }) => a == source,
+            (Self::EvidenceOf(a, b), RowKey::Evidence { anchor, strand, .. }) => {
+                a == anchor && b == strand
+            }
+            (Self::Withheld(a), RowKey::Withheld { source, .. }) => a == source,
             (Self::VertexEvidenceOf(a, b), RowKey::VertexEvidence { vertex, trust, .. }) => {
                 a == vertex && b == trust
             }
             (Self::VertexEvidence(a), RowKey::VertexEvidence { vertex, .. })
+            | (Self::EvidenceUnder(a), RowKey::Evidence { anchor: vertex, .. })
+            | (Self::Identifiers(a), RowKey::Identifier { vertex, .. })
             | (Self::Links(a), RowKey::Link { vertex, .. })
             | (Self::Claims(a), RowKey::Claim { vertex, .. })
             | (Self::Mails(a), RowKey::Mail { vertex, .. })

@@ -201,6 +201,12 @@ impl LinkRow {
 }
 
 impl RowValue {
+    /// The evidence, if it is that.
+    #[must_use]
+    pub fn into_evidence(self) -> Option<Arc<Evidence>> {
+        if let Self::Evidence(evidence) = self { Some(evidence) } else { None }
+    }
+
     /// Whether the entry belongs to a link of several days.
     pub(crate) fn recurs(&self) -> bool {
         match self {
@@ -248,8 +254,6 @@ impl LoginRow {
 /// An identifier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdentifierRow {
-    /// The vertex.
-    pub vertex: KeyId,
     /// The canonical value.
     pub canonical: String,
     /// The value of the matching key, if it differs from the canonical value.
@@ -258,6 +262,14 @@ pub struct IdentifierRow {
     pub references: u32,
     /// The number of evidence rows whose anchor it is.
     pub anchors: u32,
+}
+
+impl IdentifierRow {
+    /// The value of the matching key.
+    #[must_use]
+    pub fn key_value(&self) -> &str {
+        self.key.as_ref().unwrap_or(&self.canonical)
+    }
 }
 
 /// A profile, as far as it can be described without its members.
@@ -333,8 +345,8 @@ pub struct CandidateRow {
 pub enum RowValue {
     /// Evidence, counted or of a revoked source.
     Evidence(Arc<Evidence>),
-    /// The plain source of an index entry.
-    Source(Arc<Source>),
+    /// The vertex of an identifier.
+    Spelling(KeyId),
     /// An index entry without further content.
     Mark,
     /// The entry that points back to a link of several days.
@@ -400,7 +412,6 @@ macro_rules! value {
 
 value! {
     Evidence(Evidence),
-    Source(Source),
     Vertex(VertexRow),
     Link(LinkRow),
     Trait(TraitRow),
@@ -490,4 +501,6 @@ pub struct PendingRow {
     pub after: Option<RowKey>,
     /// The number of times that a region was too large. Each time doubles its limit.
     pub attempts: u8,
+    /// Of a task on a strand: the vertex of its anchor.
+    pub anchor: Option<KeyId>,
 }

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    CoOccurrenceRow, ExtentRow, IdentifierId, KeyId, LinkRow, LoginRow, MemberRow, ProfileRow,
-    Rank, RowKey, RowPrefix, RowValue, Scope, SortedMap, SourceId, StrandId, TraitKind, TraitRow,
-    Trust, ValueId, VertexRow,
+    CoOccurrenceRow, Evidence, ExtentRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow,
+    MemberRow, ProfileRow, Rank, RowKey, RowPrefix, RowValue, Scope, SortedMap, SourceId, StrandId,
+    TraitKind, TraitRow, Trust, ValueId, VertexRow,
 };
 
 /// The size beyond which a table spills.
@@ -28,14 +28,18 @@ const DAY_BYTES: usize = 4;
 /// A row with its key.
 pub(crate) type Row = (RowKey, RowValue);
 
-/// A vertex with its links, its names and its members, and with the profile whose root it is.
+/// A vertex with its identifiers, links, names and members, with the evidence of the strands that
+/// it anchors, and with the profile whose root it is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vertex {
     pub(crate) row: Option<Arc<VertexRow>>,
     pub(crate) profile: Option<Arc<ProfileRow>>,
     extent: Option<Arc<ExtentRow>>,
     members: SortedMap<(KeyId, IdentifierId, StrandId), Arc<MemberRow>>,
-    evidence: SortedMap<(Trust, StrandId, SourceId), Counted>,
+    identifiers: SortedMap<IdentifierId, Arc<IdentifierRow>>,
+    evidence: SortedMap<(StrandId, SourceId), Arc<Evidence>>,
+    /// All evidence that contains it, each with the vertex of its anchor.
+    index: SortedMap<(Trust, StrandId, SourceId, KeyId), Counted>,
     links: Bonds,
     mails: Bonds,
     claims: Bonds,
@@ -46,11 +50,24 @@ pub struct Vertex {
     spilled: Tables,
 }
 
+/// The first fields of a [`Vertex`]. They are all that most lookups need, so a store can decode
+/// them alone.
+#[derive(Deserialize)]
+pub struct Outline(Option<Arc<VertexRow>>, Option<Arc<ProfileRow>>, Option<Arc<ExtentRow>>);
+
+impl From<Outline> for Vertex {
+    fn from(Outline(row, profile, extent): Outline) -> Self {
+        Self { row, profile, extent, ..Self::default() }
+    }
+}
+
 /// A table whose rows belong to a vertex.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Table {
     Members,
+    Identifiers,
     Evidence,
+    Index,
     Links,
     Mails,
     Claims,
@@ -85,9 +102,11 @@ enum Bond {
 }
 
 impl Table {
-    const ALL: [Self; 11] = [
+    const ALL: [Self; 13] = [
         Self::Members,
+        Self::Identifiers,
         Self::Evidence,
+        Self::Index,
         Self::Links,
         Self::Mails,
         Self::Claims,
@@ -99,11 +118,18 @@ impl Table {
         Self::Extent,
     ];
 
+    /// Whether the [`Outline`] of a vertex has it.
+    pub(crate) fn is_in_outline(self) -> bool {
+        matches!(self, Self::Row | Self::Profile | Self::Extent)
+    }
+
     /// The range of the rows of a vertex, if the table can spill.
     pub(crate) fn range(self, vertex: KeyId) -> Option<RowPrefix> {
         match self {
             Self::Members => Some(RowPrefix::Members(vertex)),
-            Self::Evidence => Some(RowPrefix::VertexEvidence(vertex)),
+            Self::Identifiers => Some(RowPrefix::Identifiers(vertex)),
+            Self::Evidence => Some(RowPrefix::EvidenceUnder(vertex)),
+            Self::Index => Some(RowPrefix::VertexEvidence(vertex)),
             Self::Links => Some(RowPrefix::Links(vertex)),
             Self::Mails => Some(RowPrefix::Mails(vertex)),
             Self::Claims => Some(RowPrefix::Claims(vertex)),
@@ -133,16 +159,17 @@ impl RowKey {
             Self::Profile { root } => Some((root, Table::Profile)),
             Self::Extent { root } => Some((root, Table::Extent)),
             Self::Member { holder, .. } => Some((holder, Table::Members)),
-            Self::VertexEvidence { vertex, .. } => Some((vertex, Table::Evidence)),
+            Self::Identifier { vertex, .. } => Some((vertex, Table::Identifiers)),
+            Self::Evidence { anchor, .. } => Some((anchor, Table::Evidence)),
+            Self::VertexEvidence { vertex, .. } => Some((vertex, Table::Index)),
             Self::Link { vertex, .. } => Some((vertex, Table::Links)),
             Self::Mail { vertex, .. } => Some((vertex, Table::Mails)),
             Self::Claim { vertex, .. } => Some((vertex, Table::Claims)),
             Self::Trait { vertex, .. } => Some((vertex, Table::Traits)),
             Self::CoOccurrence { vertex, .. } => Some((vertex, Table::CoOccurrences)),
             Self::Candidate { vertex, .. } => Some((vertex, Table::Candidates)),
-            Self::Evidence { .. }
-            | Self::SourceStrand { .. }
-            | Self::Identifier { .. }
+            Self::Withheld { .. }
+            | Self::Spelling { .. }
             | Self::Fact { .. }
             | Self::Pending { .. }
             | Self::Rules { .. }
@@ -202,8 +229,10 @@ impl Vertex {
             RowKey::Member { vertex, id, strand, .. } => {
                 value(self.members.get(&(vertex, id, strand)))
             }
-            RowKey::VertexEvidence { trust, strand, source, .. } => {
-                value(self.evidence.get(&(trust, strand, source)))
+            RowKey::Identifier { id, .. } => value(self.identifiers.get(&id)),
+            RowKey::Evidence { strand, source, .. } => value(self.evidence.get(&(strand, source))),
+            RowKey::VertexEvidence { trust, strand, source, anchor, .. } => {
+                value(self.index.get(&(trust, strand, source, anchor)))
             }
             RowKey::Link { rank, neighbour, .. } => value(self.links.get(&(rank, neighbour))),
             RowKey::Mail { rank, neighbour, .. } => value(self.mails.get(&(rank, neighbour))),
@@ -240,8 +269,14 @@ impl Vertex {
             (RowKey::Member { vertex, id, strand, .. }, RowValue::Member(row)) => {
                 self.members.insert((vertex, id, strand), row);
             }
-            (RowKey::VertexEvidence { trust, strand, source, .. }, value) => {
-                self.evidence.insert((trust, strand, source), Counted::of(&value));
+            (RowKey::Identifier { id, .. }, RowValue::Identifier(row)) => {
+                self.identifiers.insert(id, row);
+            }
+            (RowKey::Evidence { strand, source, .. }, RowValue::Evidence(row)) => {
+                self.evidence.insert((strand, source), row);
+            }
+            (RowKey::VertexEvidence { trust, strand, source, anchor, .. }, value) => {
+                self.index.insert((trust, strand, source, anchor), Counted::of(&value));
             }
             (RowKey::Link { rank, neighbour, .. }, value) => {
                 self.links.insert((rank, neighbour), Bond::of(value));
@@ -274,8 +309,10 @@ impl Vertex {
             RowKey::Profile { .. } => self.profile = None,
             RowKey::Extent { .. } => self.extent = None,
             RowKey::Member { vertex, id, strand, .. } => self.members.remove(&(vertex, id, strand)),
-            RowKey::VertexEvidence { trust, strand, source, .. } => {
-                self.evidence.remove(&(trust, strand, source));
+            RowKey::Identifier { id, .. } => self.identifiers.remove(&id),
+            RowKey::Evidence { strand, source, .. } => self.evidence.remove(&(strand, source)),
+            RowKey::VertexEvidence { trust, strand, source, anchor, .. } => {
+                self.index.remove(&(trust, strand, source, anchor));
             }
             RowKey::Link { rank, neighbour, .. } => self.links.remove(&(rank, neighbour)),
             RowKey::Mail { rank, neighbour, .. } => self.mails.remove(&(rank, neighbour)),
@@ -301,7 +338,9 @@ impl Vertex {
                 let members = self.members.values();
                 return members.map(|row| member_bytes(row)).sum::<usize>() > MEMBERS_BYTES_MAX;
             }
-            Table::Evidence => self.evidence.len() * 2 * ID_BYTES,
+            Table::Identifiers => self.identifiers.values().map(|row| row.bytes()).sum(),
+            Table::Evidence => self.evidence.values().map(|row| evidence_bytes(row)).sum(),
+            Table::Index => self.index.len() * 2 * ID_BYTES,
             Table::Links => of_bonds(&self.links),
             Table::Mails => of_bonds(&self.mails),
             Table::Claims => of_bonds(&self.claims),
@@ -340,9 +379,19 @@ impl Vertex {
                 });
                 pick(rows, is_wanted)
             }
+            Table::Identifiers => {
+                let rows = self.identifiers.iter();
+                pick(rows.map(|(&id, row)| (RowKey::Identifier { vertex, id }, row)), is_wanted)
+            }
             Table::Evidence => {
-                let rows = self.evidence.iter().map(|(&(trust, strand, source), counted)| {
-                    (RowKey::VertexEvidence { vertex, trust, strand, source }, counted)
+                let rows = self.evidence.iter().map(|(&(strand, source), row)| {
+                    (RowKey::Evidence { anchor: vertex, strand, source }, row)
+                });
+                pick(rows, is_wanted)
+            }
+            Table::Index => {
+                let rows = self.index.iter().map(|(&(trust, strand, source, anchor), counted)| {
+                    (RowKey::VertexEvidence { vertex, trust, strand, source, anchor }, counted)
                 });
                 pick(rows, is_wanted)
             }
@@ -397,6 +446,19 @@ fn member_bytes(row: &MemberRow) -> usize {
         Scope::All | Scope::Strands => 0,
     };
     3 * ID_BYTES + row.canonical.len() + row.key.as_ref().map_or(0, String::len) + days * DAY_BYTES
+}
+
+fn evidence_bytes(row: &Evidence) -> usize {
+    let identifiers = row.identifiers.iter().map(|one| ID_BYTES + one.canonical.len());
+    let traits = row.first_names.iter().chain(&row.birth_dates);
+    let traits = traits.map(|(value, days)| value.len() + days.len() * DAY_BYTES);
+    ID_BYTES + row.days.len() * DAY_BYTES + identifiers.chain(traits).sum::<usize>()
+}
+
+impl IdentifierRow {
+    fn bytes(&self) -> usize {
+        ID_BYTES + self.canonical.len() + self.key.as_ref().map_or(0, String::len)
+    }
 }
 
 impl Counted {

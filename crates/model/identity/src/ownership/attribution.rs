@@ -37,15 +37,15 @@ pub(crate) fn attribute_all<E>(
 ) -> Result<Option<RowKey>, E> {
     let rows = graph.scan(&RowPrefix::VertexEvidence(vertex), after.as_ref(), STRANDS_MAX)?;
     let last = (rows.len() == STRANDS_MAX).then(|| rows.last().map(|(key, _)| *key)).flatten();
-    let strands: BTreeSet<StrandId> = rows
+    let strands: BTreeSet<(StrandId, KeyId)> = rows
         .into_iter()
         .filter_map(|(key, _)| match key {
-            RowKey::VertexEvidence { strand, .. } => Some(strand),
+            RowKey::VertexEvidence { strand, anchor, .. } => Some((strand, anchor)),
             _ => None,
         })
         .collect();
-    for strand in strands {
-        attribute(graph, strand, work)?;
+    for (strand, anchor) in strands {
+        attribute(graph, anchor, strand, work)?;
     }
     Ok(last)
 }
@@ -53,11 +53,12 @@ pub(crate) fn attribute_all<E>(
 /// Attributes one strand.
 pub(crate) fn attribute<E>(
     graph: &mut Graph<'_, E>,
+    anchor: KeyId,
     strand: StrandId,
     work: &mut Worklist,
 ) -> Result<(), E> {
     let old = graph.attribution(strand)?;
-    let new = find_holders(graph, strand)?;
+    let new = find_holders(graph, anchor, strand)?;
     if old.as_deref() == new.as_ref() {
         return Ok(());
     }
@@ -67,7 +68,7 @@ pub(crate) fn attribute<E>(
     };
     count_strands(graph, &new, 1)?;
     let rank = graph.vertex(new.anchor_vertex)?.map(|row| row.rank);
-    if let (Some(rank), Some(identifier)) = (rank, graph.identifier(new.anchor)?) {
+    if let (Some(rank), Some(identifier)) = (rank, graph.identifier(anchor, new.anchor)?) {
         for (holder, scope) in &new.holders {
             let key = member_key(*holder, new.anchor_vertex, new.anchor, strand);
             graph.put(key, member_row(&identifier, rank, scope.clone()))?;
@@ -109,13 +110,11 @@ fn count_strands<E>(graph: &mut Graph<'_, E>, row: &AttributionRow, by: i32) -> 
 /// The holders of a strand, if its anchor is unowned.
 fn find_holders<E>(
     graph: &mut Graph<'_, E>,
+    anchor_vertex: KeyId,
     strand: StrandId,
 ) -> Result<Option<AttributionRow>, E> {
-    let evidence = graph.counted_evidence(strand)?;
+    let evidence = graph.counted_evidence(anchor_vertex, strand)?;
     let Some(first) = evidence.first() else {
-        return Ok(None);
-    };
-    let Some(anchor_vertex) = graph.anchor_of(first) else {
         return Ok(None);
     };
     let rules = graph.rules;

@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use crate::model::{
     Class, Day, DayRange, IdentifierId, IdentifierRow, KeyId, MemberRow, OwnershipPeriod,
-    Placement, ProfileRow, Rank, RowKey, RowPrefix, Rules, Scope, SortedMap, Stage, StrandId,
-    VertexRow,
+    Placement, ProfileRow, Rank, RowKey, RowPrefix, RowValue, Rules, Scope, SortedMap, Stage,
+    StrandId, VertexRow,
 };
 use crate::people::candidates::remove_candidates;
 use crate::store::bonds::End;
@@ -22,9 +22,6 @@ use crate::worklist::{Worklist, invalidate};
 
 /// The strand in the key of a member row that stands for a whole identifier.
 pub(crate) const ALL_STRANDS: StrandId = StrandId([0; 16]);
-
-/// The number of member rows that are read at once. Most vertices have one identifier.
-const USUAL_ROWS: usize = 4;
 
 /// Whether the strands stored under a vertex are attributed separately: it does not name one owner,
 /// or some strands name another person.
@@ -243,7 +240,7 @@ pub(crate) fn sync_member_rows<E>(
     };
     let entered: Vec<(&KeyId, &Scope)> = new.iter().filter(other).collect();
     if !left.is_empty() || !entered.is_empty() {
-        for (id, identifier) in identifiers(graph, vertex, &row)? {
+        for (id, identifier) in identifiers(graph, vertex)? {
             for holder in &left {
                 graph.delete(member_key(**holder, vertex, id, ALL_STRANDS))?;
             }
@@ -288,55 +285,17 @@ fn keep_own_profile<E>(graph: &mut Graph<'_, E>, vertex: KeyId, row: &VertexRow)
     Ok(())
 }
 
-/// The identifiers of a vertex, read from its first holder.
+/// The identifiers of a vertex, in order of id.
 pub(crate) fn identifiers<E>(
     graph: &Graph<'_, E>,
     vertex: KeyId,
-    row: &VertexRow,
 ) -> Result<Vec<(IdentifierId, Arc<IdentifierRow>)>, E> {
-    let Some(home) = row.holders.keys().next() else {
-        return Ok(Vec::new());
-    };
-    let mut found = Vec::new();
-    let mut after = None;
-    loop {
-        let rows = graph.scan(&RowPrefix::MembersOf(*home, vertex), after.as_ref(), USUAL_ROWS)?;
-        for (key, _) in &rows {
-            if let RowKey::Member { id, strand: ALL_STRANDS, .. } = key
-                && let Some(identifier) = graph.identifier(*id)?
-            {
-                found.push((*id, identifier));
-            }
-        }
-        let Some((RowKey::Member { id, .. }, _)) = rows.last().filter(|_| rows.len() == USUAL_ROWS)
-        else {
-            return Ok(found);
-        };
-        // The strands of the last identifier are skipped. There may be any number of them.
-        after = Some(member_key(*home, vertex, *id, StrandId([u8::MAX; 16])));
-    }
-}
-
-/// The next identifier of a vertex at a holder. It skips the strands in between, of which there may
-/// be any number.
-pub(crate) fn next_identifier<E>(
-    graph: &Graph<'_, E>,
-    holder: KeyId,
-    vertex: KeyId,
-    after: Option<IdentifierId>,
-) -> Result<Option<IdentifierId>, E> {
-    let mut last = after;
-    loop {
-        let after = last.map(|id| member_key(holder, vertex, id, StrandId([u8::MAX; 16])));
-        let rows = graph.scan(&RowPrefix::MembersOf(holder, vertex), after.as_ref(), 1)?;
-        let Some((RowKey::Member { id, strand, .. }, _)) = rows.first() else {
-            return Ok(None);
-        };
-        if *strand == ALL_STRANDS {
-            return Ok(Some(*id));
-        }
-        last = Some(*id);
-    }
+    let rows = graph.scan(&RowPrefix::Identifiers(vertex), None, usize::MAX)?;
+    let typed = rows.into_iter().filter_map(|row| match row {
+        (RowKey::Identifier { id, .. }, RowValue::Identifier(row)) => Some((id, row)),
+        _ => None,
+    });
+    Ok(typed.collect())
 }
 
 /// Writes the member row of a whole identifier. The scope of a holder's own identifiers is in its

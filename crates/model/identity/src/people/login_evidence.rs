@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::model::{Evidence, KeyId, RowKey, RowPrefix, VertexRow};
+use crate::model::{Evidence, KeyId, RowPrefix, VertexRow};
 use crate::store::graph::Graph;
 
 /// The number of evidence rows that decide about a login, the first in order of key. A clerk is
@@ -18,9 +18,7 @@ pub(super) fn evidence_of<E>(
     let prefix = RowPrefix::VertexEvidenceOf(login, row.trust());
     let mut found = Vec::new();
     for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
-        if let RowKey::VertexEvidence { strand, source, .. } = key {
-            found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
-        }
+        found.extend(graph.indexed_evidence(&key)?);
     }
     Ok(found)
 }

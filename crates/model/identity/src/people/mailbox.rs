@@ -59,7 +59,7 @@ fn verdict<E>(graph: &mut Graph<'_, E>, mailbox: KeyId, row: &VertexRow) -> Resu
     let (names, dates) = given(graph, mailbox, row)?;
     let is_placeholder = rules.is_placeholder(row);
     let logins = if is_placeholder { Vec::new() } else { succession::logins(graph, mailbox, row)? };
-    let is_private = names.len() + logins.len() < 2 || !is_organisation(graph, row)?;
+    let is_private = names.len() + logins.len() < 2 || !is_organisation(graph, mailbox, row)?;
     let mut class = succession::class(graph, row, (&names, is_private), &logins)?;
     // With several birth dates, similar names are those of relatives.
     let tolerance = if dates.len() > 1 { Tolerance::Forms } else { Tolerance::Slips };
@@ -132,10 +132,8 @@ fn links_to(class: &Class, login: KeyId) -> bool {
 }
 
 /// Whether the mailbox is that of an organisation, according to its address.
-fn is_organisation<E>(graph: &Graph<'_, E>, row: &VertexRow) -> Result<bool, E> {
-    let identifier = graph.identifier(row.canonical)?;
-    Ok(identifier.is_some_and(|identifier| {
-        let key = identifier.key.as_ref().unwrap_or(&identifier.canonical);
-        graph.rules.is_organisation(row.rank, key)
-    }))
+fn is_organisation<E>(graph: &Graph<'_, E>, mailbox: KeyId, row: &VertexRow) -> Result<bool, E> {
+    let identifier = graph.identifier(mailbox, row.canonical)?;
+    Ok(identifier
+        .is_some_and(|identifier| graph.rules.is_organisation(row.rank, identifier.key_value())))
 }

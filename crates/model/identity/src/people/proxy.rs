@@ -161,8 +161,8 @@ fn suggests_two_people<E>(
         }
         for (mailbox, _) in towards(graph, Bonds::Links, login, *rank)? {
             let Some(id) = graph.vertex(mailbox)?.map(|row| row.canonical) else { continue };
-            let Some(identifier) = graph.identifier(id)? else { continue };
-            let address = identifier.key.as_ref().unwrap_or(&identifier.canonical);
+            let Some(identifier) = graph.identifier(mailbox, id)? else { continue };
+            let address = identifier.key_value();
             if names.iter().any(|(name, _)| rules.names.is_mailbox_of_another(name, address)) {
                 return Ok(true);
             }

@@ -276,8 +276,8 @@ impl RegionReader {
         vertices.dedup();
         for vertex in &vertices {
             let read = &self.read[vertex];
-            let key = match graph.identifier(read.row.canonical)? {
-                Some(row) => row.key.as_ref().unwrap_or(&row.canonical).clone(),
+            let key = match graph.identifier(*vertex, read.row.canonical)? {
+                Some(row) => row.key_value().to_owned(),
                 None => String::new(),
             };
             let (mut first_names, mut birth_dates) = names_and_dates(graph, *vertex, &read.row)?;

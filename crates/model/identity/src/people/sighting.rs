@@ -113,13 +113,11 @@ fn evidence_of<E>(
     let (few, many) = if a.1.references <= b.1.references { (a.0, b.0) } else { (b.0, a.0) };
     let mut found = Vec::new();
     for (key, _) in graph.scan(&RowPrefix::VertexEvidence(few), None, EVIDENCE_SEARCHED_MAX)? {
-        let RowKey::VertexEvidence { trust, strand, source, .. } = key else {
-            continue;
-        };
-        if !graph.has(&RowKey::VertexEvidence { vertex: many, trust, strand, source })? {
+        let Some(other) = key.indexed_under(many) else { continue };
+        if !graph.has(&other)? {
             continue;
         }
-        found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
+        found.extend(graph.indexed_evidence(&key)?);
         if found.len() == EVIDENCE_READ_MAX {
             break;
         }

@@ -35,7 +35,7 @@ pub(crate) fn may_change_class<E>(
     let is_staff = matches!(row.class, Class::Staff { .. });
     // Facts count as references, too, so this is at least the number of evidence rows.
     if row.references > EVIDENCE_READ_MAX.into() {
-        let key = evidence.index_key(login);
+        let key = graph.index_key(evidence, login);
         let prefix = RowPrefix::VertexEvidenceOf(login, evidence.trust);
         let rows = graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())?;
         let is_full = rows.len() == usize::from(EVIDENCE_READ_MAX);
@@ -160,7 +160,7 @@ fn customers<E>(
         on_kiosk |= !evidence.from_mail && graph.vertex(*vertex)?.is_some_and(is_kiosk);
     }
     if on_kiosk && let Some(anchor) = graph.anchor_of(evidence).filter(|anchor| *anchor != login) {
-        on_kiosk = !graph.is_claim(&evidence.index_key(anchor))?;
+        on_kiosk = !graph.is_claim(&graph.index_key(evidence, anchor))?;
     }
     let others = vertices
         .into_iter()

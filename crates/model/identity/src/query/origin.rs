@@ -6,9 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::model::{
-    Beginning, Day, Evidence, KeyId, Origin, Rank, RowKey, RowPrefix, Trust, VertexRow,
-};
+use crate::model::{Beginning, Day, Evidence, KeyId, Origin, Rank, RowPrefix, Trust, VertexRow};
 use crate::people::sighting::SHARED_SEARCHED_MAX;
 use crate::store::bonds::Bonds;
 use crate::store::graph::Graph;
@@ -78,12 +76,11 @@ fn leg<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Option<Leg>, E
     let is_cut = entries.len() == EVIDENCE_SEARCHED_MAX;
     let mut found: Vec<Arc<Evidence>> = Vec::new();
     for (own, _) in entries {
-        let RowKey::VertexEvidence { trust, strand, source, .. } = own else { continue };
-        let other = RowKey::VertexEvidence { vertex: many, trust, strand, source };
+        let Some(other) = own.indexed_under(many) else { continue };
         let counts = graph.has(&other)?
             && !(skips_claims && (graph.is_claim(&own)? || graph.is_claim(&other)?));
         if counts {
-            found.extend(graph.evidence(&RowKey::Evidence { strand, source })?);
+            found.extend(graph.indexed_evidence(&own)?);
         }
     }
     let first_day = |evidence: &Evidence| -> Option<Day> { evidence.days.first().copied() };

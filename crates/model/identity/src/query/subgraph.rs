@@ -140,8 +140,8 @@ fn add_claims<E>(
                 continue;
             };
             if included.insert(claim.other) {
-                let identifier = graph.identifier(row.canonical)?;
-                let key = identifier.map(|one| one.key.clone().unwrap_or(one.canonical.clone()));
+                let identifier = graph.identifier(claim.other, row.canonical)?;
+                let key = identifier.map(|one| one.key_value().to_owned());
                 let key = key.unwrap_or_default();
                 let outsider =
                     SubgraphVertex { vertex: claim.other, rank: row.rank, key, scope: None };

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::intake::safeguards::is_full;
 use crate::model::{
-    Day, KeptOwners, KeyId, OwnershipPeriod, Placement, RowKey, RowPrefix, Safeguard, Scope,
-    Sharing, SortedMap, Stage, StrandId, Trust, VertexRow,
+    Day, KeptOwners, KeyId, OwnershipPeriod, Placement, RowPrefix, Safeguard, Scope, Sharing,
+    SortedMap, Stage, StrandId, Trust, VertexRow,
 };
 use crate::ownership::attribution::serves;
 use crate::ownership::membership::{has_no_owner, profile_root};
@@ -196,10 +196,7 @@ impl<'a, E> Comparison<'a, E> {
         let mut last = self.before.safeguards(asset)?.owners().map_or(Day(0), |kept| kept.until);
         let index = RowPrefix::VertexEvidence(asset);
         for (key, _) in self.before.scan(&index, None, EVIDENCE_READ_MAX)? {
-            if let RowKey::VertexEvidence { strand, source, .. } = key
-                && let Some(evidence) =
-                    self.before.evidence(&RowKey::Evidence { strand, source })?
-            {
+            if let Some(evidence) = self.before.indexed_evidence(&key)? {
                 last = evidence.days.last().map_or(last, |day| last.max(*day));
             }
         }
@@ -208,9 +205,12 @@ impl<'a, E> Comparison<'a, E> {
 
     /// A strand that goes to another customer on one of its days.
     fn compare_strand(&mut self, strand: StrandId) -> Result<(), E> {
-        let (Some(old), Some(new)) =
-            (Held::of(&mut self.before, strand)?, Held::of(&mut self.after, strand)?)
-        else {
+        let attribution = self.before.attribution(strand)?.or(self.after.attribution(strand)?);
+        let Some(anchor) = attribution.map(|row| row.anchor_vertex) else { return Ok(()) };
+        let (Some(old), Some(new)) = (
+            Held::of(&mut self.before, anchor, strand)?,
+            Held::of(&mut self.after, anchor, strand)?,
+        ) else {
             return Ok(());
         };
         let days = new.days.clone().unwrap_or_else(|| old.turns().chain(new.turns()).collect());
@@ -267,10 +267,9 @@ struct Held {
 }
 
 impl Held {
-    fn of<E>(graph: &mut Graph<'_, E>, strand: StrandId) -> Result<Option<Self>, E> {
-        let evidence = graph.counted_evidence(strand)?;
+    fn of<E>(graph: &mut Graph<'_, E>, anchor: KeyId, strand: StrandId) -> Result<Option<Self>, E> {
+        let evidence = graph.counted_evidence(anchor, strand)?;
         let Some(first) = evidence.first() else { return Ok(None) };
-        let Some(anchor) = graph.anchor_of(first) else { return Ok(None) };
         let holders = match graph.attribution(strand)? {
             Some(row) => row.holders.clone(),
             None => graph.vertex(anchor)?.map(|row| row.holders.clone()).unwrap_or_default(),

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use self::gains::Comparison;
 use crate::drain::finish;
-use crate::intake::sources;
+use crate::intake::sources::Stored;
 use crate::model::{Cause, Effects, Evidence, FactId, Reader, RowKey, Rules, Safeguard, Undo};
 use crate::resolver::Resolver;
 use crate::store::draft::Draft;
@@ -114,17 +114,17 @@ impl Removal {
     fn change_evidence<E>(&self, mut graph: Graph<'_, E>) -> Result<Effects, E> {
         let mut work = Worklist::new(Cause::Step);
         for new in &self.remaining {
-            let old = graph.evidence(&new.key())?;
+            let stored = Stored::of(&graph, new, &work)?;
             let new = (!new.is_empty()).then(|| Arc::new(new.clone()));
-            sources::store(&mut graph, old.as_ref(), new.as_ref(), &mut work)?;
+            stored.replace(&mut graph, new.as_ref(), &mut work)?;
         }
         for moved in &self.moved {
-            let (old, mut new) = (graph.evidence(&moved.key())?, moved.clone());
-            if let Some(old) = &old {
+            let (stored, mut new) = (Stored::of(&graph, moved, &work)?, moved.clone());
+            if let Some(old) = stored.state() {
                 new.revision = old.revision;
                 new.merge(old);
             }
-            sources::store(&mut graph, old.as_ref(), Some(&Arc::new(new)), &mut work)?;
+            stored.replace(&mut graph, Some(&Arc::new(new)), &mut work)?;
         }
         finish(graph, work)
     }

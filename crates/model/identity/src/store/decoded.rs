@@ -60,15 +60,6 @@ impl<E> Reader for Decoded<'_, E> {
         Ok(value)
     }
 
-    /// A command begins with such reads, so none of the rows is known yet.
-    fn loose_rows(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, E> {
-        let (values, mut rows) = (self.stored.loose_rows(keys)?, self.rows.borrow_mut());
-        for (key, value) in keys.iter().zip(&values).filter(|(_, value)| value.is_some()) {
-            rows.insert(*key, value.clone());
-        }
-        Ok(values)
-    }
-
     fn loose_range(
         &self,
         prefix: &RowPrefix,

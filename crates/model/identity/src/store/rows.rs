@@ -176,13 +176,13 @@ fn find<V>(rows: &[(RowKey, V)], key: &RowKey) -> Result<usize, usize> {
 /// The number of the table of a key, and the id that the key begins with.
 fn table_and_id(key: &RowKey) -> (usize, [u8; 16]) {
     match key {
-        RowKey::Evidence { strand, .. } => (0, strand.0),
-        RowKey::SourceStrand { source, .. } => (1, source.0),
+        RowKey::Evidence { anchor, .. } => (0, anchor.0),
+        RowKey::Withheld { source, .. } => (1, source.0),
         RowKey::VertexEvidence { vertex, .. } => (2, vertex.0),
         RowKey::Vertex { vertex } => (3, vertex.0),
         RowKey::Link { vertex, .. } => (4, vertex.0),
         RowKey::Trait { vertex, .. } => (5, vertex.0),
-        RowKey::Identifier { id } => (6, id.0),
+        RowKey::Identifier { vertex, .. } => (6, vertex.0),
         RowKey::Profile { root } => (7, root.0),
         RowKey::Member { holder, .. } => (8, holder.0),
         RowKey::Candidate { vertex, .. } => (9, vertex.0),
@@ -199,10 +199,11 @@ fn table_and_id(key: &RowKey) -> (usize, [u8; 16]) {
         RowKey::Mail { vertex, .. } => (20, vertex.0),
         RowKey::SafeguardCount => (21, [0; 16]),
         RowKey::Safeguards { vertex } => (22, vertex.0),
+        RowKey::Spelling { id } => (23, id.0),
     }
 }
 
-const TABLES: usize = 23;
+const TABLES: usize = 24;
 
 /// The rows of one table.
 #[derive(Clone, Debug)]

@@ -94,8 +94,8 @@ fn a_day_on_a_stable_profile_only_writes_its_rows() {
     let mut more = seen("u1 e1 a1", &[1, 2]);
     more.days.insert(Day(3));
     let effects = world.observe(&[more]);
-    // The evidence, the login for its days, and the two others for the days of the three links.
-    assert_eq!((effects.writes.len(), effects.vertices.len()), (1, 3));
+    // The login for its evidence and its days, and the two others for the days of the three links.
+    assert_eq!((effects.writes.len(), effects.vertices.len()), (0, 3));
     assert!(effects.changes.is_empty());
 }
 

@@ -28,15 +28,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::drain::drain;
-use crate::intake::sources;
+use crate::intake::sources::Stored;
 use crate::query::lookup::gather;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 use crate::{
     Cause, Day, EXTENT_ROWS_MAX, Effects, Evidence, EvidenceIdentifier, Fact, FactId, IdentifierId,
     KeyId, Matching, MatchingFunction, MatchingKey, Memory, Moment, Placement, Rank, Reader,
-    Resolver, RowKey, RowPrefix, RowValue, Rules, Source, SourceId, Stage, Statement, StrandId,
-    Trust, Undo, ValueId,
+    Resolver, RowKey, RowPrefix, RowValue, Rules, Source, Stage, Statement, StrandId, Trust, Undo,
+    ValueId,
 };
 
 pub(crate) const NAMESPACES: [(&str, bool); 8] = [
@@ -233,7 +233,7 @@ impl World {
     }
 
     pub(crate) fn retract(&mut self, evidence: &Evidence) -> Effects {
-        let effects = self.resolver().retract(evidence.strand, &evidence.source).unwrap();
+        let effects = self.resolver().retract(evidence).unwrap();
         self.apply(effects)
     }
 
@@ -287,12 +287,11 @@ pub(crate) fn from_scratch(rules: &Rules, evidence: &[Evidence], facts: &[Fact])
     let mut graph = Graph::new(&world.memory, rules);
     let mut work = Worklist::new(Cause::Step);
     for evidence in evidence {
-        let key = RowKey::Evidence { strand: evidence.strand, source: evidence.source.id() };
-        let old = graph.evidence(&key).unwrap();
-        let mut union = old.clone().unwrap_or_else(|| evidence.without_contributions().into());
+        let stored = Stored::of(&graph, evidence, &work).unwrap();
+        let mut union =
+            stored.state().cloned().unwrap_or_else(|| evidence.without_contributions().into());
         Arc::make_mut(&mut union).merge(evidence);
-        let stored = (!union.is_empty()).then_some(&union);
-        sources::store(&mut graph, old.as_ref(), stored, &mut work).unwrap();
+        stored.replace(&mut graph, (!union.is_empty()).then_some(&union), &mut work).unwrap();
     }
     drain(&mut graph, &mut work).unwrap();
     assert_eq!(graph.writes_of(&RowPrefix::Pending), []);
@@ -307,19 +306,8 @@ pub(crate) fn from_scratch(rules: &Rules, evidence: &[Evidence], facts: &[Fact])
 
 /// The evidence of all sources that are not revoked.
 pub(crate) fn counted(world: &World) -> Vec<&Evidence> {
-    let rows = || world.memory.rows();
-    let revoked: BTreeSet<SourceId> = rows()
-        .filter_map(|(key, _)| match key {
-            RowKey::Revoked { source } => Some(*source),
-            _ => None,
-        })
-        .collect();
-    let evidence = rows().filter_map(|(key, value)| match (key, value) {
-        (RowKey::Evidence { source, .. }, RowValue::Evidence(evidence))
-            if !revoked.contains(source) =>
-        {
-            Some(&**evidence)
-        }
+    let evidence = world.memory.rows().filter_map(|row| match row {
+        (RowKey::Evidence { .. }, RowValue::Evidence(evidence)) => Some(&**evidence),
         _ => None,
     });
     evidence.collect()

@@ -448,8 +448,11 @@ pub(crate) fn strand_changed<E>(
     // Days only matter beside names.
     let is_same =
         old.zip(new).is_some_and(|(old, new)| !old.describes_person() && !new.describes_person());
-    if !is_same && may_be_attributed(graph, evidence)? {
-        work.add_strand(Stage::STRAND, strand);
+    if !is_same
+        && let Some(anchor) = graph.anchor_of(evidence)
+        && may_be_attributed(graph, anchor)?
+    {
+        work.add_strand(anchor, strand);
     }
     if old.is_some() && new.is_some() {
         return Ok(());
@@ -467,10 +470,7 @@ pub(crate) fn strand_changed<E>(
 
 /// Whether the strand is, or may have to be, attributed separately. If its anchor loses its owner
 /// later, that change enqueues all strands of the anchor.
-fn may_be_attributed<E>(graph: &mut Graph<'_, E>, evidence: &Evidence) -> Result<bool, E> {
-    let Some(anchor) = graph.anchor_of(evidence) else {
-        return Ok(false);
-    };
+fn may_be_attributed<E>(graph: &mut Graph<'_, E>, anchor: KeyId) -> Result<bool, E> {
     let rules = graph.rules;
     let per_strand = |row: &VertexRow| {
         let is_strands = |scope: &Scope| *scope == Scope::Strands;

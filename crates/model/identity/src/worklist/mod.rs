@@ -18,7 +18,7 @@ pub(crate) type Task = (Stage, KeyId);
 
 /// The open tasks of one command.
 pub(crate) struct Worklist {
-    /// Tasks in order of stage. A task that an earlier command began has the row that it left.
+    /// Tasks in order of stage. A task on a strand has a row, and so has one that was begun.
     tasks: BTreeMap<Task, Option<Box<PendingRow>>>,
     /// Resumed tasks that were removed. Their pending rows are still there.
     obsolete: Vec<Task>,
@@ -54,9 +54,10 @@ impl Worklist {
         }
     }
 
-    /// Adds a task on a strand.
-    pub(crate) fn add_strand(&mut self, stage: Stage, strand: StrandId) {
-        self.tasks.entry((stage, KeyId(strand.0))).or_default();
+    /// Adds the task of attributing a strand.
+    pub(crate) fn add_strand(&mut self, anchor: KeyId, strand: StrandId) {
+        let row = PendingRow { anchor: Some(anchor), ..PendingRow::default() };
+        self.tasks.insert((Stage::STRAND, KeyId(strand.0)), Some(Box::new(row)));
     }
 
     /// Whether a task on one of the vertices is open.

@@ -37,7 +37,7 @@ impl MatchingKey {
         MatchingKey { namespace: identifier.namespace.clone(), value }
     }
 
-    /// The id of the key in a workspace, which is a vertex of the identity graph.
+    /// The id of the key in its own domain. It names its vertex in a converted workspace.
     pub fn id(&self, secret: &WorkspaceSecret) -> KeyId {
         KeyId(digest::keyed(secret, b"acquaint key 1", self.namespace.as_str(), &self.value))
     }

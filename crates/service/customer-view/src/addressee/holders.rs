@@ -118,14 +118,12 @@ impl ReadContext<'_> {
     pub fn holders_by(
         &self,
         address: KeyId,
-        strands: &[StrandId],
+        strands: &[(acquaint_profile::IdentifierId, StrandId)],
     ) -> Result<Vec<Addressee>, Error> {
         let (mut owners, mut linked) = (Attribution::default(), LinkedCustomers::new());
-        for strand in strands {
-            let prefix = RowPrefix::EvidenceOf(acquaint_identity::StrandId(strand.0));
-            if let Some((_, RowValue::Evidence(seen))) = self.rows().scan(&prefix, None, 1)?.first()
-            {
-                self.add_linked(address, seen, &mut owners, &mut linked)?;
+        for (anchor, strand) in strands {
+            for seen in self.evidence_of(*anchor, *strand, 1)? {
+                self.add_linked(address, &seen, &mut owners, &mut linked)?;
             }
         }
         self.sharers(address, &linked)
@@ -174,10 +172,7 @@ impl ReadContext<'_> {
         let found = self.rows().scan(&prefix, after, EVIDENCE_ROWS_MAX + 1)?;
         let (mut owners, mut customers) = (Attribution::default(), LinkedCustomers::new());
         for (read, (key, _)) in (1..).zip(&found) {
-            if let RowKey::VertexEvidence { strand, source, .. } = *key
-                && let Some(RowValue::Evidence(seen)) =
-                    self.rows().get(&RowKey::Evidence { strand, source })?
-            {
+            if let Some(seen) = self.rows().indexed_evidence(key)? {
                 self.add_linked(address, &seen, &mut owners, &mut customers)?;
             }
             let is_full = customers.len() == SHARERS_MAX || read == EVIDENCE_ROWS_MAX;

@@ -19,8 +19,8 @@ use acquaint_api::ProfileKey;
 use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::{
-    IdentifierId, KeyId, Lookup, Member, ProfileView, Reader, RowPrefix, RowValue, Scope, StrandId,
-    StrandPart, Trust, VertexRow,
+    IdentifierId, KeyId, Lookup, Member, ProfileView, Reader, Scope, StrandId, StrandPart, Trust,
+    VertexRow,
 };
 
 use super::link::{PAIRS_MAX, is_near};
@@ -287,8 +287,8 @@ impl ReadContext<'_> {
         part: &ProfileView,
         whole: &ProfileView,
     ) -> Result<bool, Error> {
-        let rows = self.rows().scan(&RowPrefix::EvidenceOf(strand.strand), None, 1)?;
-        let Some((_, RowValue::Evidence(seen))) = rows.first() else { return Ok(false) };
+        let evidence = self.rows().evidence_of(strand.anchor, strand.strand, 1)?;
+        let Some(seen) = evidence.first() else { return Ok(false) };
         let next = seen.identifiers.iter().filter(|one| one.id != strand.anchor);
         let is_named = |member: &&Member| next.clone().any(|one| has_id(member, one.id));
         let named = whole.members.iter().find(is_named);

@@ -84,11 +84,10 @@ impl Attribution {
         }
         *self = Self { anchor: Some(anchor), ..Self::default() };
         let rows = context.rows();
-        if let Some(RowValue::Identifier(row)) = rows.get(&RowKey::Identifier { id: anchor })?
-            && let Some(RowValue::Vertex(of_vertex)) =
-                rows.get(&RowKey::Vertex { vertex: row.vertex })?
+        if let Some(vertex) = rows.vertex_of(anchor)?
+            && let Some(RowValue::Vertex(row)) = rows.get(&RowKey::Vertex { vertex })?
         {
-            self.vertex = Some((row.vertex, of_vertex));
+            self.vertex = Some((vertex, row));
         }
         Ok(())
     }
@@ -115,10 +114,7 @@ pub fn current_profile(
     context: &ReadContext<'_>,
     id: IdentifierId,
 ) -> Result<Option<IdentifierId>, Error> {
-    match context.rows().get(&RowKey::Identifier { id })? {
-        Some(RowValue::Identifier(row)) => profile_of(context, row.vertex),
-        _ => Ok(None),
-    }
+    context.rows().vertex_of(id)?.map_or(Ok(None), |vertex| profile_of(context, vertex))
 }
 
 /// The id of the profile of a vertex: its own, that of its person, or that of its owner.

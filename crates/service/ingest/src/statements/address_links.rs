@@ -93,12 +93,12 @@ fn has_lifted(rollup: &Rollup, purpose: &str, time: Timestamp) -> bool {
 }
 
 /// The addresses with an opt-out that the anchor of a link may lack, each with these links'
-/// strands.
+/// anchors and strands.
 fn refused_addresses(
     view: &View<'_>,
     workspace: &Workspace,
     links: &[AddressLink],
-) -> Result<BTreeMap<IdentifierId, Vec<StrandId>>, StorageError> {
+) -> Result<BTreeMap<IdentifierId, Vec<(IdentifierId, StrandId)>>, StorageError> {
     // Few addresses are anchors at all.
     let addresses =
         Vec::from_iter(links.iter().map(|link| Anchor::new(workspace.id, link.address)));
@@ -114,7 +114,7 @@ fn refused_addresses(
             Ok(!has_opt_out(&own, purpose, time, is_proved) && !has_lifted(&own, purpose, time))
         };
         if !StoredOptOut::by_address(view, workspace, link.address, is_lacking)?.is_empty() {
-            refused.entry(link.address).or_default().push(link.strand);
+            refused.entry(link.address).or_default().push((link.anchor, link.strand));
         }
     }
     Ok(refused)

@@ -267,7 +267,7 @@ impl CopyCursor {
 pub(super) fn copies_after(
     context: &ReadContext<'_>,
     address: IdentifierId,
-    strands: &[StrandId],
+    strands: &[(IdentifierId, StrandId)],
 ) -> Result<Vec<Interaction>, Error> {
     let Some(stored) = AddressOptOuts::read(context, address)? else { return Ok(Vec::new()) };
     let mut holders = context.holders(stored.vertex)?;

@@ -310,7 +310,7 @@ impl Plans {
         let mut places: BTreeSet<_> =
             facts.strands.iter().map(|one| (one.anchor, Some(one.strand))).collect();
         for source in &facts.sources {
-            rows::each_evidence(context, RowPrefix::SourceStrands(*source), |place, evidence| {
+            rows::each_evidence(context, RowPrefix::Withheld(*source), |place, evidence| {
                 if evidence.identifiers.iter().any(is_marked) {
                     places.insert((place.anchor, Some(place.strand)));
                 }

@@ -12,7 +12,7 @@ use std::ops::ControlFlow;
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Evidence, Lookup, Reader, RowKey, RowPrefix, RowValue, Scope, Statement};
+use acquaint_identity::{Evidence, Lookup, RowPrefix, RowValue, Scope, Statement};
 use acquaint_profile::{Identifier, IdentifierId, StrandId};
 use acquaint_storage::row::{ErasedPart, ErasurePlan, OwnIdentifier, StrandRow};
 
@@ -235,11 +235,8 @@ fn each_revoked(
         spend()
     })?;
     for source in sources {
-        is_cut |= rows::until_of_graph(context, RowPrefix::SourceStrands(source), |key, _| {
-            if let RowKey::SourceStrand { source, strand } = key
-                && let Some(RowValue::Evidence(evidence)) =
-                    context.rows().get(&RowKey::Evidence { strand, source })?
-            {
+        is_cut |= rows::until_of_graph(context, RowPrefix::Withheld(source), |_, row| {
+            if let RowValue::Evidence(evidence) = row {
                 visit(&evidence);
             }
             spend()

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Day, Evidence, KeyId, Removal, RowPrefix, RowValue, Scope, SourceId};
+use acquaint_identity::{Day, Evidence, KeyId, Removal, RowPrefix, Scope, SourceId};
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, strand_id};
 use acquaint_storage::row::ErasurePlan;
 
@@ -32,9 +32,9 @@ pub(super) fn removal(
         for part in &plan.parts {
             erased.parts.entry((part.anchor, part.strand)).or_default().push((&part.scope, *time));
         }
-        // A vertex has the id of its matching key.
-        let own = plan.own.iter().map(|(id, own)| KeyId(own.matching_key.unwrap_or(*id).0));
-        erased.own.extend(own.map(|vertex| (vertex, *time)));
+        for id in plan.own.keys() {
+            erased.own.extend(rows::vertex_of(context, *id)?.map(|vertex| (vertex, *time)));
+        }
     }
     for vertex in erased.own.keys() {
         removal.facts.extend(rows::vertex_row(context, *vertex)?.iter().flat_map(|row| &row.facts));
@@ -73,13 +73,7 @@ impl Erased<'_> {
                 vertices.extend(rows::vertex_of(context, *anchor)?);
                 continue;
             };
-            let of_strand = RowPrefix::EvidenceOf(acquaint_identity::StrandId(strand.0));
-            rows::each_of_graph(context, of_strand, |_, row| {
-                if let RowValue::Evidence(one) = row {
-                    add(&one);
-                }
-                Ok(())
-            })?;
+            context.evidence_of(*anchor, *strand, usize::MAX)?.iter().for_each(|one| add(one));
         }
         for vertex in vertices {
             rows::each_evidence(context, RowPrefix::VertexEvidence(vertex), |_, one| add(one))?;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Contribution, Day, Removal, RowPrefix, RowValue};
+use acquaint_identity::{Contribution, Day, Removal};
 use acquaint_profile::{IdentifierId, Timestamp};
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::InteractionRow;
@@ -57,16 +57,13 @@ impl Expired {
             let days = &expired.days | &expired.gone;
             let left = BTreeSet::from_iter(others.iter().map(|(_, contribution)| contribution.day));
             next.0.insert(*place, OfStrand { gone: &days - &left, ..OfStrand::default() });
-            let of_strand = RowPrefix::EvidenceOf(acquaint_identity::StrandId(place.strand.0));
-            rows::each_of_graph(context, of_strand, |_, row| {
-                let RowValue::Evidence(evidence) = row else { return Ok(()) };
+            for evidence in context.evidence_of(place.anchor, place.strand, usize::MAX)? {
                 let mut rest = without(&evidence, |day| days.contains(&day));
                 for (_, contribution) in others.iter().filter(|(of, _)| *of == evidence.source.0) {
                     rest.add(contribution);
                 }
                 removal.remaining.extend((rest != *evidence).then_some(rest));
-                Ok(())
-            })?;
+            }
         }
         Ok((removal, next))
     }

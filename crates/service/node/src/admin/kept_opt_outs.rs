@@ -4,21 +4,23 @@
 //! are stored before the fact is.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use acquaint_access::Caller;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::FactStatement;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Member, Reader, RowKey, RowPrefix, RowValue, Source};
+use acquaint_identity::{Member, Reader, Source, SourcePage};
 use acquaint_ingest::lasting_copies;
 use acquaint_profile::{IdentifierId, Interaction};
+use tokio::time::Instant;
 
 use crate::Node;
 
-/// The combinations of identifiers of a source that are searched for opt-outs, at most.
-const STRANDS_MAX: usize = 262_144;
-/// Those of one read.
+/// The time of the search for the opt-outs of a source, which leaves its request time for the fact.
+const SEARCH_TIME_MAX: Duration = Duration::from_secs(40);
+/// The strands of all sources that one read searches.
 const PAGE_STRANDS: usize = 512;
 
 /// The identifiers of a profile that a fact about one of its keys can take away.
@@ -53,9 +55,11 @@ impl Node {
     async fn keep_of_source(&self, caller: &Caller, source: &str) -> Result<(), Error> {
         self.local.barrier().await?;
         let (id, mut after) = (Source(source.to_owned()).id(), None);
-        for _ in 0..STRANDS_MAX / PAGE_STRANDS {
+        let began = Instant::now();
+        while began.elapsed() < SEARCH_TIME_MAX {
             let read = move |context: &ReadContext<'_>| {
-                of_strands(context, &RowPrefix::SourceStrands(id), after.as_ref())
+                let page = context.rows().evidence_from(id, after.as_ref(), PAGE_STRANDS)?;
+                Ok((of_strands(context, &page)?, page.last))
             };
             let copies;
             (copies, after) = self.reads.read_for_write(caller, read).await?;
@@ -66,8 +70,8 @@ impl Node {
         }
         tracing::warn!(
             source,
-            "number of combinations of identifiers exceeds limit {STRANDS_MAX}: opt-outs under the \
-             others get no copies"
+            "search for opt-outs exceeds limit {SEARCH_TIME_MAX:?}: those under the remaining \
+             identifiers get no copies"
         );
         Ok(())
     }
@@ -98,28 +102,17 @@ fn of_keys(
     Ok(copies)
 }
 
-/// The copies for a page of the strands of a source, and its last key if more can follow.
-fn of_strands(
-    context: &ReadContext<'_>,
-    prefix: &RowPrefix,
-    after: Option<&RowKey>,
-) -> Result<(Vec<Interaction>, Option<RowKey>), Error> {
-    let mut page = context.rows().scan(prefix, after, PAGE_STRANDS)?;
+/// The copies for a page of the strands of a source.
+fn of_strands(context: &ReadContext<'_>, page: &SourcePage) -> Result<Vec<Interaction>, Error> {
     let mut identifiers = BTreeSet::new();
-    for (key, _) in &page {
-        if let &RowKey::SourceStrand { source, strand } = key
-            && let Some(RowValue::Evidence(seen)) =
-                context.rows().get(&RowKey::Evidence { strand, source })?
-        {
-            // An identifier that was sent alone has no link to lose.
-            let linked = seen.identifiers.iter().filter(|_| seen.identifiers.len() > 1);
-            identifiers.extend(linked.map(|one| IdentifierId(one.id.0)));
-        }
+    for (_, seen) in &page.evidence {
+        // An identifier that was sent alone has no link to lose.
+        let linked = seen.identifiers.iter().filter(|_| seen.identifiers.len() > 1);
+        identifiers.extend(linked.map(|one| IdentifierId(one.id.0)));
     }
     let mut copies = Vec::new();
     for identifier in identifiers {
         copies.extend(lasting_copies(context, identifier)?);
     }
-    let is_full = page.len() == PAGE_STRANDS;
-    Ok((copies, page.pop().filter(|_| is_full).map(|(key, _)| key)))
+    Ok(copies)
 }

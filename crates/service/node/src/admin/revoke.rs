@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
 use acquaint_error::Error;
-use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowKey, RowPrefix, RowValue};
+use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowPrefix};
 use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, RevokeMessage};
 use acquaint_storage::row::SeenRow;
@@ -51,12 +51,9 @@ impl Node {
         let mut anchors = BTreeSet::new();
         let mut strands = BTreeSet::new();
         for (key, _) in &found {
-            if let RowKey::VertexEvidence { strand, source, .. } = *key
-                && let Some(RowValue::Evidence(evidence)) =
-                    graph.get(&RowKey::Evidence { strand, source })?
-            {
+            if let Some(evidence) = graph.indexed_evidence(key)? {
                 anchors.insert(evidence.anchor);
-                strands.insert(strand);
+                strands.insert(evidence.strand);
             }
         }
         for anchor in anchors {

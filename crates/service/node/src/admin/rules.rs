@@ -8,7 +8,7 @@ use acquaint_config::names;
 use acquaint_error::Error;
 use acquaint_identity::{EpochBuild, Rules, RulesRow};
 use acquaint_profile::Timestamp;
-use acquaint_replica::{ServingRules, matching, rules_row};
+use acquaint_replica::{ServingRules, rules_row};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::{Graph, PartitionId, Read};
 
@@ -120,12 +120,19 @@ impl Node {
 
     /// The rules in a request: a text, or the rules of an earlier epoch.
     fn wanted(&self, workspace: &Workspace, request: &RulesRequest) -> Result<RulesRow, Error> {
+        let (view, serving) = self.local.serving(workspace)?;
+        let partition = serving.rules.partition;
+        let row_of = |epoch| {
+            rules_row(&view, PartitionId { epoch, ..partition })?
+                .ok_or_else(|| unknown_epoch(epoch))
+        };
         match (&request.rules, request.epoch) {
             (Some(text), None) => {
                 let rules = Rules::parse(text, &names(&workspace.namespaces))
                     .map_err(|error| Error::refused(ErrorCode::InvalidRules, error.to_string()))?;
                 Ok(RulesRow {
-                    matching: matching::of(workspace),
+                    // Safeguards name vertices, so these keep their ids.
+                    matching: row_of(partition.epoch)?.matching,
                     rules,
                     text: text.clone(),
                     author: String::new(),
@@ -133,12 +140,7 @@ impl Node {
                     at_ms: 0,
                 })
             }
-            (None, Some(epoch)) => {
-                let (view, serving) = self.local.serving(workspace)?;
-                let partition = serving.rules.partition;
-                rules_row(&view, PartitionId { epoch, ..partition })?
-                    .ok_or_else(|| unknown_epoch(epoch))
-            }
+            (None, Some(epoch)) => row_of(epoch),
             _ => Err(Error::refused(
                 ErrorCode::InvalidRequest,
                 "expected either `rules`, the text of a rules file, or `epoch`, an earlier epoch",

@@ -183,7 +183,7 @@ async fn define_rules(
     }
     let rules = RulesRow {
         rules: first_rules(configured, namespaces)?,
-        matching: matching::of(&settings),
+        matching: matching::of(&settings, matching::VertexIds::AsIdentifiers),
         text: configured.rules_text().to_owned(),
         author: "acquaint".to_owned(),
         reason: "first rules of the workspace".to_owned(),

@@ -28,7 +28,7 @@ fn lines(context: &ReadContext<'_>, chunks: &mut Chunks<'_>) -> Result<(), Ended
     let mut rules = json(serving)?;
     rules["algorithm"] = ALGORITHM.into();
     chunks.line(&EvidenceLine::Rules(rules))?;
-    for prefix in [RowPrefix::Facts, RowPrefix::Evidence] {
+    for prefix in [RowPrefix::Facts, RowPrefix::Evidence, RowPrefix::AllWithheld] {
         rows(context, &prefix, chunks)?;
     }
     let live = PartitionDigest::of(&context.rows())?;

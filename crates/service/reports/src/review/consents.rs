@@ -5,14 +5,13 @@
 //! leaves.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use acquaint_access::now;
 use acquaint_api::review::ConsentChangeBody;
 use acquaint_customer_view::{AnchorConsents, Attribution, ReadContext, is_complete, profile_id};
 use acquaint_error::Error;
-use acquaint_identity::{
-    Member, Preview, ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source,
-};
+use acquaint_identity::{Evidence, Member, Preview, ProfileView, Reader, RowPrefix, Scope, Source};
 use acquaint_profile::{Day, IdentifierId, Interaction, Profile, StrandId};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::RevokedScope;
@@ -21,6 +20,9 @@ use crate::subject::for_each_interaction;
 
 /// The strands of a source whose customers are examined, at most.
 const STRANDS_MAX: usize = 256;
+/// The strands of all sources that are searched for them, at most, and in one read.
+const SEARCHED_MAX: usize = 262_144;
+const PAGE_STRANDS: usize = 256;
 /// The interactions of a customer that are folded again, at most.
 const INTERACTIONS_MAX: u64 = 2_000;
 
@@ -65,19 +67,13 @@ impl ConsentChanges {
         context: &ReadContext<'_>,
         scope: &RevokedScope,
     ) -> Result<Self, Error> {
-        let prefix = RowPrefix::SourceStrands(Source(scope.source().to_owned()).id());
-        let strands = context.rows().scan(&prefix, None, STRANDS_MAX + 1)?;
-        let mut found = Self { is_cut: strands.len() > STRANDS_MAX, ..Self::default() };
+        let (strands, is_cut) = first_strands(context, &Source(scope.source().to_owned()))?;
+        let mut found = Self { is_cut, ..Self::default() };
         let (mut owners, mut ids) = (Attribution::default(), BTreeSet::new());
-        for (key, _) in strands.into_iter().take(STRANDS_MAX) {
-            if let RowKey::SourceStrand { source, strand } = key
-                && let Some(RowValue::Evidence(seen)) =
-                    context.rows().get(&RowKey::Evidence { strand, source })?
-            {
-                let (anchor, strand) = (IdentifierId(seen.anchor.0), StrandId(strand.0));
-                for day in &seen.days {
-                    ids.extend(owners.of(context, anchor, strand, Day(day.0))?);
-                }
+        for seen in strands {
+            let (anchor, strand) = (IdentifierId(seen.anchor.0), StrandId(seen.strand.0));
+            for day in &seen.days {
+                ids.extend(owners.of(context, anchor, strand, Day(day.0))?);
             }
         }
         for id in ids {
@@ -169,4 +165,27 @@ fn decisions(profile: &Profile) -> Decisions {
         .consents()
         .map(|held| (held.subject.to_owned(), held.entry.value.is_granted(at)))
         .collect()
+}
+
+/// The first evidence of a source, revoked or not, and whether a limit has ended the search.
+fn first_strands(
+    context: &ReadContext<'_>,
+    source: &Source,
+) -> Result<(Vec<Arc<Evidence>>, bool), Error> {
+    let (rows, source) = (context.rows(), source.id());
+    let withheld = rows.scan(&RowPrefix::Withheld(source), None, STRANDS_MAX + 1)?;
+    let mut found = Vec::from_iter(withheld.into_iter().filter_map(|(_, row)| row.into_evidence()));
+    let mut after = None;
+    for _ in 0..SEARCHED_MAX / PAGE_STRANDS {
+        let page =
+            context.apart(|| Ok(rows.evidence_from(source, after.as_ref(), PAGE_STRANDS)?))?;
+        found.extend(page.evidence.into_iter().map(|(_, evidence)| evidence));
+        after = page.last;
+        if after.is_none() || found.len() > STRANDS_MAX {
+            break;
+        }
+    }
+    let is_cut = after.is_some() || found.len() > STRANDS_MAX;
+    found.truncate(STRANDS_MAX);
+    Ok((found, is_cut))
 }

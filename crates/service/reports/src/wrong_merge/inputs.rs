@@ -128,11 +128,8 @@ impl Facts {
                 }
             }
             Statement::Revoke(source) if row.undone.is_none() => {
-                each_row(context, &RowPrefix::SourceStrands(source.id()), |key, _| {
-                    if let RowKey::SourceStrand { source, strand } = key
-                        && let Some(RowValue::Evidence(evidence)) =
-                            context.rows().get(&RowKey::Evidence { strand, source })?
-                    {
+                each_row(context, &RowPrefix::Withheld(source.id()), |_, row| {
+                    if let RowValue::Evidence(evidence) = row {
                         self.add_revoked(context, place_of(&evidence), &evidence.identifiers);
                     }
                     Ok(())
@@ -256,10 +253,7 @@ impl Inputs {
         let counted = context.rows().scan(&RowPrefix::VertexEvidence(vertex), None, limit)?;
         let mut places = Vec::new();
         for (key, _) in &counted {
-            if let RowKey::VertexEvidence { strand, source, .. } = *key
-                && let Some(RowValue::Evidence(evidence)) =
-                    context.rows().get(&RowKey::Evidence { strand, source })?
-            {
+            if let Some(evidence) = context.rows().indexed_evidence(key)? {
                 places.push(place_of(&evidence));
                 self.add_strand(place_of(&evidence), evidence.identifiers.clone())?;
             }

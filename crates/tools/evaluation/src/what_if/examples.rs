@@ -2,9 +2,7 @@
 
 use std::cmp::Reverse;
 
-use acquaint_identity::{
-    Explanation, KeyId, Memory, Reader, Resolver, RowKey, RowValue, Rules, Step,
-};
+use acquaint_identity::{Explanation, KeyId, Memory, Reader, Resolver, Rules, Step};
 
 use super::comparison::{Comparison, Move, Parts};
 use super::partition::{Ownership, Partition, Size};
@@ -188,10 +186,7 @@ impl Examples<'_> {
     fn name(&self, vertex: KeyId) -> String {
         let (memory, rules, partition) = self.before;
         let known = partition.name(vertex).and_then(|(rank, id)| {
-            let row = infallible(memory.get(&RowKey::Identifier { id }));
-            let Some(RowValue::Identifier(row)) = row else {
-                return None;
-            };
+            let row = infallible(memory.identifier(vertex, id))?;
             let rule = rules.namespace(rank);
             Some(format!("{}:{}", rule.name, row.canonical))
         });

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{IdentifierId, KeyId, Memory, Placement, Rank, RowValue, Rules};
+use acquaint_identity::{IdentifierId, KeyId, Memory, Placement, Rank, Reader, RowPrefix, Rules};
 use serde::Serialize;
 
 /// A vertex of the identity graph.
@@ -46,28 +46,18 @@ pub(super) struct Size {
 impl Partition {
     pub(super) fn of(memory: &Memory, rules: &Rules) -> Self {
         let mut vertices = BTreeMap::new();
-        let mut identifiers: BTreeMap<KeyId, u64> = BTreeMap::new();
         for (vertex, record) in memory.all_vertices() {
             let Some(row) = record.row() else { continue };
             let rule = rules.namespaces.get(usize::from(row.rank.0));
+            let Ok(identifiers) = memory.scan(&RowPrefix::Identifiers(*vertex), None, usize::MAX);
             let known = Vertex {
                 rank: row.rank,
                 names_person: rule.is_some_and(|rule| rule.layer == 0),
                 canonical: row.canonical,
                 placement: row.placement.clone(),
-                identifiers: 0,
+                identifiers: identifiers.len() as u64,
             };
             vertices.insert(*vertex, known);
-        }
-        for (_, value) in memory.all_loose_rows() {
-            if let RowValue::Identifier(row) = value {
-                *identifiers.entry(row.vertex).or_default() += 1;
-            }
-        }
-        for (vertex, count) in identifiers {
-            if let Some(vertex) = vertices.get_mut(&vertex) {
-                vertex.identifiers = count;
-            }
         }
         Self { vertices }
     }

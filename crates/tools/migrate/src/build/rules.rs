@@ -43,7 +43,8 @@ pub(super) fn living(workspace: &Workspace, old: OldRules) -> Result<RulesRow, E
         let name = &workspace.name;
         Error::Refused(format!("cannot convert the identity rules of workspace `{name}`: {cause}"))
     })?;
-    Ok(RulesRow { rules, matching: matching::of(workspace), text, author, reason, at_ms })
+    let matching = matching::of(workspace, matching::VertexIds::Separate);
+    Ok(RulesRow { rules, matching, text, author, reason, at_ms })
 }
 
 /// Compiles a text over today's standard rules.

@@ -8,6 +8,8 @@ use crate::model::{Tables, Vertex};
 pub(super) struct HeldVertex {
     /// The record before the command.
     pub(super) stored: Option<Arc<Vertex>>,
+    /// Whether that can be only its outline.
+    pub(super) is_outline: bool,
     /// The copy that the first change makes.
     pub(super) changed: Option<Box<Vertex>>,
     /// The tables in which the command has written or deleted a row, loose or not.
@@ -16,7 +18,7 @@ pub(super) struct HeldVertex {
 
 impl HeldVertex {
     pub(super) fn new(stored: Option<Arc<Vertex>>) -> Self {
-        Self { stored, changed: None, written: Tables::default() }
+        Self { stored, is_outline: false, changed: None, written: Tables::default() }
     }
 
     /// The record with the changes so far.
@@ -26,6 +28,7 @@ impl HeldVertex {
 
     /// The record, to be changed.
     pub(super) fn change(&mut self) -> &mut Vertex {
+        assert!(!self.is_outline, "a change would lose the rest of the record");
         let stored = self.stored.as_deref();
         self.changed.get_or_insert_with(|| Box::new(stored.cloned().unwrap_or_default()))
     }

@@ -13,8 +13,9 @@ use std::sync::Arc;
 
 use self::held_vertex::HeldVertex;
 use crate::model::{
-    Effects, Evidence, EvidenceIdentifier, IdentifierId, KeyId, MatchingKey, Rank, Reader,
-    RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Table, Vertex, VertexRow,
+    Effects, Evidence, EvidenceChange, EvidenceIdentifier, IdentifierId, KeyId, MatchingKey, Rank,
+    Reader, RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Table, Vertex,
+    VertexRow,
 };
 use crate::store::bonds::{Bonds, End};
 use crate::store::rows::{IdMap, Rows};
@@ -27,6 +28,10 @@ pub(crate) struct Graph<'a, E> {
     /// The writes of loose rows.
     writes: Rows<Option<RowValue>>,
     vertices: RefCell<IdMap<KeyId, HeldVertex>>,
+    /// The changes of the counted evidence.
+    pub(crate) evidence: Vec<EvidenceChange>,
+    /// Whether it reads only the outline of a vertex, until it needs another table.
+    reads_outlines: bool,
     /// Vertices whose scope over their own interactions changed.
     rescoped: BTreeSet<KeyId>,
     /// The smallest ids among the browsers of people who have too many.
@@ -50,6 +55,8 @@ impl<'a, E> Graph<'a, E> {
             rules,
             writes: Rows::default(),
             vertices: RefCell::default(),
+            evidence: Vec::new(),
+            reads_outlines: false,
             rescoped: BTreeSet::new(),
             first_browsers: BTreeMap::new(),
             keys: RefCell::default(),
@@ -58,6 +65,11 @@ impl<'a, E> Graph<'a, E> {
             revoked_before: RefCell::default(),
             safeguards_before: Cell::new(None),
         }
+    }
+
+    /// The graph of a lookup, which changes nothing.
+    pub(crate) fn of_lookup(reader: &'a dyn Reader<Error = E>, rules: &'a Rules) -> Self {
+        Self { reads_outlines: true, ..Self::new(reader, rules) }
     }
 
     /// The number of rows read so far.
@@ -86,7 +98,7 @@ impl<'a, E> Graph<'a, E> {
         let mut writes = std::mem::take(&mut self.writes).into_rows();
         // Rows that the command created and deleted again.
         writes.retain(|(key, value)| value.is_some() || !self.has_new_end(key));
-        Ok(Effects { vertices, writes, ..Effects::default() })
+        Ok(Effects { vertices, writes, evidence: self.evidence, ..Effects::default() })
     }
 
     fn has_loose_rows(&self, vertex: KeyId, record: &Vertex) -> Result<bool, E> {
@@ -197,6 +209,9 @@ impl<'a, E> Graph<'a, E> {
         read: impl FnOnce(&Vertex) -> T,
     ) -> Result<Option<T>, E> {
         let at = self.index_of(vertex)?;
+        if self.vertices.borrow()[at].is_outline && !table.is_in_outline() {
+            self.vertices.borrow_mut()[at] = HeldVertex::new(self.reader.vertex(vertex)?);
+        }
         Ok(match self.vertices.borrow()[at].now() {
             Some(record) if record.has_spilled(table) => None,
             record => Some(record.map(read).unwrap_or_default()),
@@ -265,7 +280,12 @@ impl<'a, E> Graph<'a, E> {
             return Ok(at);
         }
         self.count(1);
-        let held = HeldVertex::new(self.reader.vertex(vertex)?);
+        let held = match self.reads_outlines {
+            true => {
+                HeldVertex { is_outline: true, ..HeldVertex::new(self.reader.outline(vertex)?) }
+            }
+            false => HeldVertex::new(self.reader.vertex(vertex)?),
+        };
         Ok(self.vertices.borrow_mut().insert_full(vertex, held).0)
     }
 
@@ -335,5 +355,23 @@ impl<'a, E> Graph<'a, E> {
         let mut identifiers = evidence.identifiers.iter();
         let anchor = identifiers.find(|identifier| identifier.id == evidence.anchor)?;
         Some(self.key_of(anchor).vertex)
+    }
+
+    /// The vertex under which evidence is stored.
+    fn home_of(&self, evidence: &Evidence) -> KeyId {
+        // A state machine must not fail on a command whose evidence lacks its anchor.
+        self.anchor_of(evidence).unwrap_or(KeyId(evidence.anchor.0))
+    }
+
+    /// The key of evidence while it is counted.
+    pub(crate) fn evidence_key(&self, evidence: &Evidence) -> RowKey {
+        let (strand, source) = (evidence.strand, evidence.source.id());
+        RowKey::Evidence { anchor: self.home_of(evidence), strand, source }
+    }
+
+    /// The key of its entry in the index of one of its vertices.
+    pub(crate) fn index_key(&self, evidence: &Evidence, vertex: KeyId) -> RowKey {
+        let (trust, strand, source) = (evidence.trust, evidence.strand, evidence.source.id());
+        RowKey::VertexEvidence { vertex, trust, strand, source, anchor: self.home_of(evidence) }
     }
 }

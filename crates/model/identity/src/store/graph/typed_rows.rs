@@ -6,7 +6,7 @@ use super::Graph;
 use crate::model::{
     AttributionRow, CoOccurrenceRow, Evidence, ExtentRow, FactId, FactRow, IdentifierId,
     IdentifierRow, KeyId, LinkRow, LoginRow, ProfileRow, RevokedRow, RowKey, RowPrefix, RowValue,
-    SafeguardsRow, SourceId, StrandId, TraitKind, TraitRow, ValueId, VertexRow,
+    SafeguardsRow, SourceId, SourcePage, StrandId, TraitKind, TraitRow, ValueId, VertexRow,
 };
 use crate::store::bonds::{Bonds, End};
 
@@ -32,34 +32,31 @@ impl<E> Graph<'_, E> {
         Ok(row!(self.get(key)?, Evidence))
     }
 
-    /// The evidence with this key, whose row before the command is known.
-    pub(crate) fn evidence_since(
-        &self,
-        key: &RowKey,
-        before: Option<RowValue>,
-    ) -> Option<Arc<Evidence>> {
-        row!(self.writes.get(key).cloned().unwrap_or(before), Evidence)
-    }
-
-    /// Whether the counts contain the evidence. Its index entries exist exactly while they do.
-    pub(crate) fn counts(&self, evidence: &Evidence) -> Result<bool, E> {
-        match evidence.identifiers.first() {
-            Some(first) => self.has(&evidence.index_key(self.key_of(first).vertex)),
-            None => Ok(false),
-        }
+    /// The evidence that an entry in the index of a vertex names.
+    pub(crate) fn indexed_evidence(&self, entry: &RowKey) -> Result<Option<Arc<Evidence>>, E> {
+        entry.indexed().map_or(Ok(None), |key| self.evidence(&key))
     }
 
     /// The counted evidence of a strand, by source.
-    pub(crate) fn counted_evidence(&self, strand: StrandId) -> Result<Vec<Arc<Evidence>>, E> {
-        let mut found = Vec::new();
-        for (_, value) in self.scan(&RowPrefix::EvidenceOf(strand), None, usize::MAX)? {
-            if let RowValue::Evidence(evidence) = value
-                && self.counts(&evidence)?
-            {
-                found.push(evidence);
-            }
-        }
-        Ok(found)
+    pub(crate) fn counted_evidence(
+        &self,
+        anchor: KeyId,
+        strand: StrandId,
+    ) -> Result<Vec<Arc<Evidence>>, E> {
+        let rows = self.scan(&RowPrefix::EvidenceOf(anchor, strand), None, usize::MAX)?;
+        Ok(rows.into_iter().filter_map(|(_, value)| value.into_evidence()).collect())
+    }
+
+    /// A page of the evidence that a source had before the command.
+    pub(crate) fn evidence_from(
+        &self,
+        source: SourceId,
+        after: Option<&RowKey>,
+        limit: usize,
+    ) -> Result<SourcePage, E> {
+        let page = self.reader.evidence_from(source, after, limit)?;
+        self.count(page.read + 1);
+        Ok(page)
     }
 
     /// Whether an index entry is one of evidence without authority over the vertex.
@@ -121,8 +118,12 @@ impl<E> Graph<'_, E> {
         Ok(self.vertices.borrow()[at].stored.as_ref().and_then(|record| record.profile.clone()))
     }
 
-    pub(crate) fn identifier(&self, id: IdentifierId) -> Result<Option<Arc<IdentifierRow>>, E> {
-        Ok(row!(self.get(&RowKey::Identifier { id })?, Identifier))
+    pub(crate) fn identifier(
+        &self,
+        vertex: KeyId,
+        id: IdentifierId,
+    ) -> Result<Option<Arc<IdentifierRow>>, E> {
+        Ok(row!(self.get(&RowKey::Identifier { vertex, id })?, Identifier))
     }
 
     pub(crate) fn profile(&self, root: KeyId) -> Result<Option<Arc<ProfileRow>>, E> {

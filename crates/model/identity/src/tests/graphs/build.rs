@@ -9,7 +9,7 @@ use crate::tests::graphs::seeds::each_seed;
 use crate::tests::{World, difference, from_scratch, other_keys};
 use crate::{
     BuildCursor, Effects, EpochBuild, Evidence, Fact, FactId, KeyId, Memory, Reader, RowKey,
-    RowPrefix, RowValue, Rules, Statement, Undo, Vertex,
+    RowPrefix, RowValue, Rules, Undo, Vertex,
 };
 
 /// The limit of steps of a small graph.
@@ -79,7 +79,9 @@ impl Twins {
 
     fn advance(&mut self) {
         let rows = Beside { inputs: &self.serving.memory, derived: &self.building.memory };
-        let advance = EpochBuild::new(&rows, &self.building.rules, self.cursor).advance().unwrap();
+        let advance = EpochBuild::new(&rows, &self.building.rules, self.cursor)
+            .advance(&self.serving.memory)
+            .unwrap();
         self.building.memory.apply(advance.effects);
         self.cursor = advance.cursor;
     }
@@ -175,11 +177,11 @@ fn change(
             facts.push(fact.clone());
             resolver.fact(&fact).unwrap().unwrap()
         }
-        2 if !evidence.is_empty() && !is_revoked(facts) => {
+        2 if !evidence.is_empty() => {
             let retracted = evidence.swap_remove(random.below(evidence.len()));
             let key = (retracted.strand, retracted.source.clone());
             evidence.retain(|other| (other.strand, other.source.clone()) != key);
-            resolver.retract(retracted.strand, &retracted.source).unwrap()
+            resolver.retract(&retracted).unwrap()
         }
         _ => {
             evidence.push(random.evidence());
@@ -187,11 +189,6 @@ fn change(
         }
     };
     twins.decide(&decided);
-}
-
-/// Retractions of withheld evidence have their own test.
-fn is_revoked(facts: &[Fact]) -> bool {
-    facts.iter().any(|fact| matches!(fact.statement, Statement::Revoke(_)))
 }
 
 /// Before the first input is read, new inputs have no effect on the build.

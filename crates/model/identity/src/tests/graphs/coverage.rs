@@ -84,8 +84,8 @@ impl<'a> Rows<'a> {
                         *attributed_strands.entry(*vertex).or_default() += 1;
                     }
                 }
-                (RowKey::Identifier { .. }, RowValue::Identifier(row)) => {
-                    *references.entry(row.vertex).or_default() += row.references;
+                (RowKey::Identifier { vertex, .. }, RowValue::Identifier(row)) => {
+                    *references.entry(*vertex).or_default() += row.references;
                 }
                 _ => {}
             }
@@ -164,9 +164,9 @@ impl<'a> Rows<'a> {
     /// Exactly the holders of a vertex have member rows for its identifiers.
     fn identifiers_are_held(&self) -> Result<(), String> {
         let mut expected = BTreeSet::new();
-        for (key, value) in &self.all {
-            if let (RowKey::Identifier { id }, RowValue::Identifier(row)) = (key, value) {
-                let vertex = row.vertex;
+        for key in self.all.keys() {
+            if let RowKey::Identifier { vertex, id } = key {
+                let vertex = *vertex;
                 let Some(of) = self.vertices.get(&vertex) else {
                     return Err(format!("{id:?} has no vertex"));
                 };

@@ -249,7 +249,8 @@ fn built_again(world: &World) -> World {
     let writes = inputs.map(|(key, value)| (*key, Some(value.clone()))).collect();
     next.memory.apply(crate::Effects { writes, ..Default::default() });
     while !EpochBuild::new(&next.memory, &next.rules, cursor).is_ready().unwrap() {
-        let step = EpochBuild::new(&next.memory, &next.rules, cursor).advance().unwrap();
+        let step =
+            EpochBuild::new(&next.memory, &next.rules, cursor).advance(&world.memory).unwrap();
         next.memory.apply(step.effects);
         cursor = step.cursor;
     }
