@@ -151,7 +151,13 @@ impl<'a, E> Comparison<'a, E> {
             // A fact had made it a part of a person.
             periods.push(OwnershipPeriod { days: ALL_DAYS, owner: self.customer(asset)? });
         }
-        let is_gain = old.placement.holder(asset).is_none() && is_alone(new)
+        let is_lent_alone = old.is_lent() && is_alone(new);
+        if is_lent_alone {
+            // It has messages of others, which neither a new customer nor its owner may gain.
+            periods.clear();
+        }
+        let is_gain = is_lent_alone
+            || old.placement.holder(asset).is_none() && is_alone(new)
             || !self.covers(&periods, &periods_of(&new.placement))?;
         if !is_gain {
             return Ok(());
@@ -216,7 +222,11 @@ impl<'a, E> Comparison<'a, E> {
         let days = new.days.clone().unwrap_or_else(|| old.turns().chain(new.turns()).collect());
         let moves = days.iter().filter_map(|day| old.holder(*day).zip(new.holder(*day)));
         for (from, to) in moves.collect::<BTreeSet<_>>() {
-            if self.customer(from)? != self.customer(to)? && self.is_customer(to)? {
+            // The strands that a lent asset holds itself are not those of its owner.
+            let was_nobodys =
+                from != to && self.before.vertex(from)?.is_some_and(VertexRow::is_lent);
+            let has_moved = was_nobodys || self.customer(from)? != self.customer(to)?;
+            if has_moved && self.is_customer(to)? {
                 return self.keep_strand(strand, &old);
             }
         }

@@ -209,6 +209,18 @@ fn erasures_and_expiries_give_nothing_to_others() {
     );
 }
 
+#[test]
+fn the_message_of_a_borrower_goes_to_nobody_when_the_link_of_the_owner_expires() {
+    let stated = |identifiers, day| trusted(Trust::Server, seen(identifiers, &[day]));
+    let link = named("anna", stated("u0 e1 p1", 7));
+    let borrowed = named("carl", stated("p1 d1", 9));
+    let evidence = [link.clone(), borrowed, stated("u0 e1 d1", 11), stated("p1 a11", 5)];
+    let world = from_scratch(&rules(), &evidence, &[]);
+    let removal = Removal { remaining: vec![link.without_contributions()], ..Removal::default() };
+    let (_, is_harmful) = check(&world, &removal, &mut Vec::new());
+    assert!(is_harmful);
+}
+
 /// The rows are a function of evidence and safeguards: in any order, in a new epoch, and after the
 /// safeguards are undone.
 #[test]
