@@ -6,6 +6,7 @@ mod build_cursor;
 mod contribution;
 mod description;
 mod effects;
+mod epochs;
 mod evidence;
 mod explanation;
 mod fact;
@@ -31,6 +32,7 @@ pub use build_cursor::BuildCursor;
 pub use contribution::{Contribution, Moment};
 pub use description::Description;
 pub use effects::{Cause, Effects, EvidenceChange, ProfileChange};
+pub use epochs::{BuildingEpoch, EpochsRow, RetiringEpoch, RulesRow};
 pub use evidence::{DAYS_MAX, Evidence, EvidenceIdentifier, TRAIT_VALUES_MAX, Trust};
 pub use explanation::{
     Contradiction, Explanation, LinkRule, Reason, Refused, Sighting, Step, Stopped,
@@ -58,9 +60,8 @@ pub use subgraph::{
     SubgraphVertex,
 };
 pub use tables::{
-    AttributionRow, BuildingEpoch, CandidateRow, CoOccurrenceRow, EpochsRow, ExtentRow,
-    IdentifierRow, LinkRow, LoginRow, MemberRow, PendingRow, ProfileRow, RetiringEpoch, RevokedRow,
-    RowValue, RulesRow, TraitRow, VertexRow,
+    AttributionRow, CandidateRow, CoOccurrenceRow, ExtentRow, IdentifierRow, LinkRow, LoginRow,
+    MemberRow, PendingRow, ProfileRow, RevokedRow, RowValue, TraitRow, VertexRow,
 };
 pub use vertex::{Outline, Vertex};
 pub(crate) use vertex::{Row, Table, Tables};

@@ -5,7 +5,8 @@
 //!   each. So the record of a kiosk stays small.
 //! - The record exists as long as one of these rows does, loose or not. Some of them outlive the
 //!   [`VertexRow`] while tasks are pending.
-//! - The limits are a part of the stored format, because replicas must spill alike.
+
+mod limits;
 
 use std::sync::Arc;
 
@@ -13,17 +14,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{
     CoOccurrenceRow, Evidence, ExtentRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow,
-    MemberRow, ProfileRow, Rank, RowKey, RowPrefix, RowValue, Scope, SortedMap, SourceId, StrandId,
+    MemberRow, ProfileRow, Rank, RowKey, RowPrefix, RowValue, SortedMap, SourceId, StrandId,
     TraitKind, TraitRow, Trust, ValueId, VertexRow,
 };
-
-/// The size beyond which a table spills.
-const TABLE_BYTES_MAX: usize = 1_024;
-/// The same for members, which have the text of an identifier.
-const MEMBERS_BYTES_MAX: usize = 2_048;
-/// The approximate sizes of an id with a few small numbers, and of a day with its count.
-const ID_BYTES: usize = 18;
-const DAY_BYTES: usize = 4;
 
 /// A row with its key.
 pub(crate) type Row = (RowKey, RowValue);
@@ -331,31 +324,6 @@ impl Vertex {
         rows
     }
 
-    fn is_too_large(&self, table: Table) -> bool {
-        let of_bonds = |bonds: &Bonds| -> usize { bonds.values().map(Bond::bytes).sum() };
-        let bytes = match table {
-            Table::Members => {
-                let members = self.members.values();
-                return members.map(|row| member_bytes(row)).sum::<usize>() > MEMBERS_BYTES_MAX;
-            }
-            Table::Identifiers => self.identifiers.values().map(|row| row.bytes()).sum(),
-            Table::Evidence => self.evidence.values().map(|row| evidence_bytes(row)).sum(),
-            Table::Index => self.index.len() * 2 * ID_BYTES,
-            Table::Links => of_bonds(&self.links),
-            Table::Mails => of_bonds(&self.mails),
-            Table::Claims => of_bonds(&self.claims),
-            Table::Traits => {
-                let traits = self.traits.values();
-                let traits = traits.map(|row| ID_BYTES + row.value.len() + days_bytes(&row.days));
-                traits.chain(self.login.iter().map(|row| days_bytes(&row.days))).sum()
-            }
-            Table::CoOccurrences => self.co_occurrences.len() * ID_BYTES,
-            // The caps of the rules bound the last three.
-            Table::Candidates | Table::Row | Table::Profile | Table::Extent => 0,
-        };
-        bytes > TABLE_BYTES_MAX
-    }
-
     /// The wanted rows of a table, in order of key.
     fn rows_of(&self, vertex: KeyId, table: Table, is_wanted: IsWanted<'_>) -> Vec<Row> {
         let of_bonds = |bonds: &Bonds, key: &dyn Fn(Rank, KeyId) -> RowKey| {
@@ -436,31 +404,6 @@ fn pick<'a, V: Clone + Into<RowValue> + 'a>(
     rows.filter(|(key, _)| is_wanted(key)).map(|(key, row)| (key, row.clone().into())).collect()
 }
 
-fn days_bytes<K, V>(days: &SortedMap<K, V>) -> usize {
-    days.len() * DAY_BYTES
-}
-
-fn member_bytes(row: &MemberRow) -> usize {
-    let days = match &row.scope {
-        Scope::Days(ranges) | Scope::Except(ranges) => 2 * ranges.len(),
-        Scope::All | Scope::Strands => 0,
-    };
-    3 * ID_BYTES + row.canonical.len() + row.key.as_ref().map_or(0, String::len) + days * DAY_BYTES
-}
-
-fn evidence_bytes(row: &Evidence) -> usize {
-    let identifiers = row.identifiers.iter().map(|one| ID_BYTES + one.canonical.len());
-    let traits = row.first_names.iter().chain(&row.birth_dates);
-    let traits = traits.map(|(value, days)| value.len() + days.len() * DAY_BYTES);
-    ID_BYTES + row.days.len() * DAY_BYTES + identifiers.chain(traits).sum::<usize>()
-}
-
-impl IdentifierRow {
-    fn bytes(&self) -> usize {
-        ID_BYTES + self.canonical.len() + self.key.as_ref().map_or(0, String::len)
-    }
-}
-
 impl Counted {
     fn of(value: &RowValue) -> Self {
         match value {
@@ -487,13 +430,6 @@ impl Bond {
             RowValue::Mark => Self::Back,
             RowValue::Recurring => Self::RecurringBack,
             other => unreachable!("{other:?} is no end of a link"),
-        }
-    }
-
-    fn bytes(&self) -> usize {
-        match self {
-            Self::Days(link) => ID_BYTES + days_bytes(&link.days),
-            Self::Back | Self::RecurringBack => ID_BYTES,
         }
     }
 }
