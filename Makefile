@@ -8,8 +8,6 @@ SHELL := /bin/sh
 # Outside the work tree, so that several clones share their output.
 export CARGO_TARGET_DIR ?= $(HOME)/.cache/acquaint/target
 export ACQUAINT_TEST_SDK_DIR ?= $(HOME)/.cache/acquaint/sdk
-# Property tests meet the same cases in every run. Another seed tries others.
-export PROPTEST_RNG_SEED ?= 1
 
 CARGO ?= cargo
 BUILT := $(CARGO_TARGET_DIR)/release/acquaint
