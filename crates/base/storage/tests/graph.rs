@@ -110,7 +110,6 @@ fn check(steps: &[(BTreeSet<u8>, u32)]) {
             RowPrefix::Profiles,
             RowPrefix::Vertices,
             RowPrefix::Members(vertex),
-            RowPrefix::MembersOf(vertex, vertex),
             RowPrefix::AllMembers,
             RowPrefix::AllCandidates,
             RowPrefix::Attributions,

@@ -59,7 +59,7 @@ pub use replica::Replica;
 pub use resolve::evidence_delivery::{EvidenceDelivery, Parts};
 pub use resolve::identity_steps;
 pub use resolve::visibility::LastEvidence;
-pub use serving_rules::{FIRST_EPOCH, ServingRules, ServingState, rules_row};
+pub use serving_rules::{Epochs, FIRST_EPOCH, ServingRules, ServingState, rules_row};
 pub use worker::feed_trimmer::FeedTrimmer;
 pub use worker::refolder::Refolder;
 pub use worker::running::RunningWorker;

@@ -114,7 +114,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
         let cursor = self.inputs.cursor;
         for EvidenceChange { key, evidence, is_counted } in &decided.evidence {
             if cursor.has_passed(key) {
-                let old = graph.evidence(&graph.evidence_key(evidence))?;
+                let old = graph.counted_like(evidence)?;
                 sources::count(
                     &mut graph,
                     old.as_ref(),

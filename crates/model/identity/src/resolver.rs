@@ -76,7 +76,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
         Graph::new(self.reader, self.rules)
     }
 
-    /// Adds evidence.
+    /// Adds evidence. After a [retraction](Evidence::retraction), the rows are as if its
+    /// (strand, source) had never arrived.
     ///
     /// # Errors
     /// If the rows cannot be read.
@@ -86,7 +87,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
         let mut work = Worklist::new(Cause::Step);
         graph.fetch_vertices(evidence.iter().flat_map(|new| &new.identifiers))?;
         for new in evidence {
-            work.set_cause(Cause::Strand(new.anchor, new.strand));
+            let cause = if new.is_empty() { Cause::Retracted } else { Cause::Strand };
+            work.set_cause(cause(new.anchor, new.strand));
             let stored = Stored::of(&graph, new, &work)?;
             let union = match stored.state() {
                 None => new.within_limits().into_owned().into(),
@@ -100,18 +102,6 @@ impl<'a, R: Reader> Resolver<'a, R> {
             };
             stored.replace(&mut graph, (!union.is_empty()).then_some(&union), &mut work)?;
         }
-        finish(graph, work)
-    }
-
-    /// Removes the evidence of one (strand, source). The rows are then as if it had never arrived.
-    ///
-    /// # Errors
-    /// If the rows cannot be read.
-    pub fn retract(&self, evidence: &Evidence) -> Result<Effects, R::Error> {
-        let rows = Decoded::of(self.reader);
-        let mut graph = Graph::new(&rows, self.rules);
-        let mut work = Worklist::new(Cause::Retracted(evidence.anchor, evidence.strand));
-        Stored::of(&graph, evidence, &work)?.replace(&mut graph, None, &mut work)?;
         finish(graph, work)
     }
 

@@ -138,7 +138,6 @@ pub(crate) fn prefix(prefix: &RowPrefix) -> Vec<u8> {
         RowPrefix::Profiles => vec![PROFILE],
         RowPrefix::AllMembers => vec![MEMBER],
         RowPrefix::Members(holder) => join(MEMBER, &[&holder.0]),
-        RowPrefix::MembersOf(holder, vertex) => join(MEMBER, &[&holder.0, &vertex.0]),
         RowPrefix::AllCandidates => vec![CANDIDATE],
         RowPrefix::Candidates(vertex) => join(CANDIDATE, &[&vertex.0]),
         RowPrefix::Facts => vec![FACT],

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_identity::{Evidence, FactId, Reader, RowKey, RowPrefix, RowValue, Statement};
+use acquaint_identity::{Evidence, FactId, Reader, RowPrefix, RowValue, Statement};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_replica::FIRST_EPOCH;
+use acquaint_replica::{Epochs, FIRST_EPOCH};
 use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
 };
@@ -15,9 +15,7 @@ use acquaint_storage::row::{
     Causes, FeedPosition, IdentityRow, OutboxRecord, OutboxRow, RefoldsRow, RevokedScope,
     WatermarkRow,
 };
-use acquaint_storage::{
-    Anchor, Graph, GroupId, Key, KeyRange, MessageHash, PartitionId, Read, Slot,
-};
+use acquaint_storage::{Anchor, Graph, GroupId, Key, KeyRange, MessageHash, Read, Slot};
 
 use super::{Offline, PAGE_ROWS};
 use crate::Error;
@@ -171,10 +169,9 @@ impl Offline {
         workspace: WorkspaceId,
         range: &RowPrefix,
     ) -> Result<(), Error> {
-        let first = PartitionId { group: identity, workspace, epoch: FIRST_EPOCH };
-        let epochs = Graph::new(&self.store.view(), first).get(&RowKey::Epochs)?;
-        let Some(RowValue::Epochs(epochs)) = epochs else { return Ok(()) };
-        let (serving, mut after) = (PartitionId { epoch: epochs.serving, ..first }, None);
+        let rules = Epochs::default().serving_rules(&self.store.view(), identity, workspace)?;
+        let Some(serving) = rules.map(|rules| rules.partition) else { return Ok(()) };
+        let mut after = None;
         loop {
             let page =
                 Graph::new(&self.store.view(), serving).scan(range, after.as_ref(), PAGE_ROWS)?;
@@ -183,10 +180,7 @@ impl Offline {
             let mut retractions = Vec::new();
             for known in page.into_iter().filter_map(|(_, row)| row.into_evidence()) {
                 if !self.has_strand(workspace, &known)? {
-                    // Empty evidence of a later revision deletes the row.
-                    let revision = known.revision.saturating_add(1);
-                    let empty = Evidence { revision, ..known.without_contributions() };
-                    retractions.push((workspace, empty));
+                    retractions.push((workspace, known.retraction()));
                 }
             }
             self.observe(identity, GroupId::Anchors(0), retractions.into_iter())?;

@@ -30,7 +30,7 @@ pub(crate) struct Stored {
 impl Stored {
     /// Reads the state that has the strand and the source of some evidence.
     pub(crate) fn of<E>(graph: &Graph<'_, E>, like: &Evidence, work: &Worklist) -> Result<Self, E> {
-        if let Some(counted) = graph.evidence(&graph.evidence_key(like))? {
+        if let Some(counted) = graph.counted_like(like)? {
             return Ok(Self { counted: Some(counted), withheld: None });
         }
         let source = like.source.id();

@@ -141,6 +141,14 @@ impl Evidence {
         Self { revision: self.revision, ..Self::new(self.strand, source, self.anchor, identifiers) }
     }
 
+    /// The next revision, which removes this state. It has ids only, so that no log or outbox has
+    /// the identifiers of an erased person.
+    #[must_use]
+    pub fn retraction(&self) -> Self {
+        let empty = Self::new(self.strand, self.source.clone(), self.anchor, Vec::new());
+        Self { revision: self.revision.saturating_add(1), ..empty }
+    }
+
     /// The state with the bounds of a union, if it comes from a sender without them.
     pub(crate) fn within_limits(&self) -> Cow<'_, Self> {
         let is_within = |traits: &BTreeMap<String, BTreeSet<Day>>| {

@@ -149,8 +149,6 @@ pub enum RowPrefix {
     Members(KeyId),
     /// All entries of all holders.
     AllMembers,
-    /// The entries of a holder for one vertex.
-    MembersOf(KeyId, KeyId),
     /// The refused links of a vertex.
     Candidates(KeyId),
     /// All refused links.
@@ -207,7 +205,6 @@ impl RowPrefix {
             | Self::LinksTowards(..)
             | Self::Traits(_)
             | Self::Members(_)
-            | Self::MembersOf(..)
             | Self::Candidates(_)
             | Self::PendingOf(_)
             | Self::CoOccurrences(_)
@@ -226,7 +223,7 @@ impl RowPrefix {
         let none = KeyId(ZERO);
         let link = |vertex, rank| RowKey::Link { vertex, rank, neighbour: none };
         let member =
-            |holder, vertex| RowKey::Member { holder, vertex, id: IdentifierId(ZERO), strand };
+            |holder| RowKey::Member { holder, vertex: none, id: IdentifierId(ZERO), strand };
         let indexed =
             |vertex, trust| RowKey::VertexEvidence { vertex, trust, strand, source, anchor: none };
         let pending = |of| RowKey::Pending { of, stage: Stage(0) };
@@ -250,9 +247,8 @@ impl RowPrefix {
                 RowKey::Trait { vertex, kind: TraitKind::FirstName, value: ValueId(ZERO) }
             }
             Self::Profiles => RowKey::Profile { root: none },
-            Self::AllMembers => member(none, none),
-            Self::Members(holder) => member(holder, none),
-            Self::MembersOf(holder, vertex) => member(holder, vertex),
+            Self::AllMembers => member(none),
+            Self::Members(holder) => member(holder),
             Self::Candidates(vertex) => RowKey::Candidate { vertex, other: none },
             Self::AllCandidates => RowKey::Candidate { vertex: none, other: none },
             Self::Facts => RowKey::Fact { fact: FactId(ZERO) },
@@ -297,9 +293,6 @@ impl RowPrefix {
             | (Self::ClaimsTowards(a, b), RowKey::Claim { vertex, rank, .. })
             | (Self::MailsTowards(a, b), RowKey::Mail { vertex, rank, .. }) => {
                 a == vertex && b == rank
-            }
-            (Self::MembersOf(a, b), RowKey::Member { holder, vertex, .. }) => {
-                a == holder && b == vertex
             }
             (Self::PendingOf(a), RowKey::Pending { of, .. }) => a == of,
             _ => false,

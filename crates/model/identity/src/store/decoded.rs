@@ -25,7 +25,6 @@ impl<'a, E> Decoded<'a, E> {
         let wider = match *prefix {
             RowPrefix::LinksTowards(vertex, _) => Some(RowPrefix::Links(vertex)),
             RowPrefix::ClaimsTowards(vertex, _) => Some(RowPrefix::Claims(vertex)),
-            RowPrefix::MembersOf(holder, _) => Some(RowPrefix::Members(holder)),
             RowPrefix::VertexEvidenceOf(vertex, _) => Some(RowPrefix::VertexEvidence(vertex)),
             _ => None,
         };

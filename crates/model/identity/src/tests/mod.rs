@@ -201,6 +201,11 @@ pub(crate) fn block(a: &str) -> Statement {
     Statement::Block(identifier(a))
 }
 
+/// Removes every revision of a (strand, source).
+pub(crate) fn retraction(evidence: &Evidence) -> Evidence {
+    Evidence { revision: u32::MAX, ..evidence.retraction() }
+}
+
 /// A graph in memory with its rules.
 pub(crate) struct World {
     pub(crate) rules: Rules,
@@ -233,8 +238,7 @@ impl World {
     }
 
     pub(crate) fn retract(&mut self, evidence: &Evidence) -> Effects {
-        let effects = self.resolver().retract(evidence).unwrap();
-        self.apply(effects)
+        self.observe(&[retraction(evidence)])
     }
 
     pub(crate) fn fact(&mut self, fact: &Fact) -> Effects {

@@ -87,6 +87,19 @@ fn only_another_spelling_has_a_loose_row() {
     assert_eq!(world.memory.rows().count(), 0);
 }
 
+#[test]
+fn a_retraction_finds_an_anchor_that_is_another_spelling() {
+    let evidence = seen("e1+shop a1", &[1]);
+    let mut world = World::new(rules());
+    world.observe(std::slice::from_ref(&evidence));
+    let effects = world.retract(&evidence);
+    assert_eq!(world.memory.rows().count(), 0);
+    assert!(matches!(effects.changes[0].cause, crate::Cause::Retracted(..)));
+
+    world.observe(&[evidence.clone(), evidence.retraction()]);
+    assert_eq!(world.memory.rows().count(), 0, "in one command");
+}
+
 /// The pages of the search are small, and most have no evidence of the source.
 #[test]
 fn a_revocation_finds_its_source_among_all_evidence_in_steps() {

@@ -225,15 +225,8 @@ impl<'a, E> Graph<'a, E> {
         limit: usize,
     ) -> Result<Vec<Row>, E> {
         let over = || self.writes.range(prefix, after);
-        let below = match prefix {
-            // This range is read for identifiers. Strands of an earlier vertex with the same id may
-            // be left, and are skipped.
-            RowPrefix::MembersOf(_, vertex) if self.is_new(vertex) => Vec::new(),
-            _ => {
-                let deleted = over().filter(|(_, value)| value.is_none()).count();
-                self.reader.loose_range(prefix, after, limit.saturating_add(deleted))?
-            }
-        };
+        let deleted = over().filter(|(_, value)| value.is_none()).count();
+        let below = self.reader.loose_range(prefix, after, limit.saturating_add(deleted))?;
         self.count(below.len() + 1);
         let mut over = over().peekable();
         if over.peek().is_none() {

@@ -32,6 +32,17 @@ impl<E> Graph<'_, E> {
         Ok(row!(self.get(key)?, Evidence))
     }
 
+    /// The counted evidence with the strand and the source of another state.
+    pub(crate) fn counted_like(&self, like: &Evidence) -> Result<Option<Arc<Evidence>>, E> {
+        let anchor = match self.anchor_of(like) {
+            Some(anchor) => anchor,
+            // A retraction has no text from which the matching key would follow.
+            None => row!(self.get(&RowKey::Spelling { id: like.anchor })?, Spelling)
+                .unwrap_or(KeyId(like.anchor.0)),
+        };
+        self.evidence(&RowKey::Evidence { anchor, strand: like.strand, source: like.source.id() })
+    }
+
     /// The evidence that an entry in the index of a vertex names.
     pub(crate) fn indexed_evidence(&self, entry: &RowKey) -> Result<Option<Arc<Evidence>>, E> {
         entry.indexed().map_or(Ok(None), |key| self.evidence(&key))

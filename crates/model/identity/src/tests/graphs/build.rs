@@ -181,7 +181,7 @@ fn change(
             let retracted = evidence.swap_remove(random.below(evidence.len()));
             let key = (retracted.strand, retracted.source.clone());
             evidence.retain(|other| (other.strand, other.source.clone()) != key);
-            resolver.retract(&retracted).unwrap()
+            resolver.observe(&[crate::tests::retraction(&retracted)]).unwrap()
         }
         _ => {
             evidence.push(random.evidence());

@@ -152,7 +152,7 @@ impl Day {
 
     fn retract(&mut self, evidence: &Evidence) {
         let of = |evidence: &Evidence| (evidence.strand, evidence.source.clone());
-        self.command(|resolver| resolver.retract(evidence).unwrap());
+        self.command(|resolver| resolver.observe(&[super::retraction(evidence)]).unwrap());
         self.evidence.retain(|other| of(other) != of(evidence));
         self.settle();
     }
