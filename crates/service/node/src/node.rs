@@ -37,6 +37,7 @@ use acquaint_webhooks::Webhooks;
 use parking_lot::Mutex;
 use prometheus::{IntGauge, IntGaugeVec, Opts};
 
+use crate::admin::kept_opt_outs::PausedSearches;
 use crate::connectors::Connectors;
 use crate::customer_tokens::TokenKeys;
 
@@ -82,6 +83,7 @@ pub struct Node {
     pub lifecycle: Arc<Lifecycle>,
     pub(crate) connectors: Connectors,
     pub(crate) reloads: Mutex<Reloads>,
+    pub(crate) paused_searches: PausedSearches,
     /// Whether the start has applied the keys of the file. It is locked while a file is read and
     /// applied, so that an older one never follows a newer.
     pub(crate) is_following: tokio::sync::Mutex<bool>,
@@ -166,6 +168,7 @@ impl Node {
             backup,
             reloads,
             is_following: tokio::sync::Mutex::default(),
+            paused_searches: PausedSearches::default(),
             unfit_configuration: Mutex::default(),
             capacity_bytes,
             issuer,

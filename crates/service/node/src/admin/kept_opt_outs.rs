@@ -3,7 +3,7 @@
 //! Most opt-outs got their copies on arrival. Those on a browser before a login did not. The copies
 //! are stored before the fact is.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use acquaint_access::Caller;
@@ -11,15 +11,18 @@ use acquaint_api::ProfileKey;
 use acquaint_api::profiles::FactStatement;
 use acquaint_customer_view::ReadContext;
 use acquaint_error::Error;
-use acquaint_identity::{Member, Reader, Source, SourcePage};
+use acquaint_identity::{Member, Reader, RowKey, Source, SourceId, SourcePage};
 use acquaint_ingest::lasting_copies;
-use acquaint_profile::{IdentifierId, Interaction};
+use acquaint_profile::{IdentifierId, Interaction, WorkspaceId};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::Node;
 
 /// The time of the search for the opt-outs of a source, which leaves its request time for the fact.
 const SEARCH_TIME_MAX: Duration = Duration::from_secs(40);
+/// The time after which a paused search begins again, because it has missed the later opt-outs.
+const PAUSE_MAX: Duration = Duration::from_mins(10);
 /// The strands of all sources that one read searches.
 const PAGE_STRANDS: usize = 512;
 
@@ -28,6 +31,22 @@ const PAGE_STRANDS: usize = 512;
 enum Taken {
     TheKey,
     Any,
+}
+
+/// The searches that have outlasted a request, each with the time and the place of its pause.
+#[derive(Default)]
+pub(crate) struct PausedSearches(Mutex<BTreeMap<(WorkspaceId, SourceId), (Instant, RowKey)>>);
+
+impl PausedSearches {
+    fn take(&self, search: (WorkspaceId, SourceId)) -> Option<RowKey> {
+        let mut paused = self.0.lock();
+        paused.retain(|_, (since, _)| since.elapsed() < PAUSE_MAX);
+        paused.remove(&search).map(|(_, place)| place)
+    }
+
+    fn put(&self, search: (WorkspaceId, SourceId), place: RowKey) {
+        self.0.lock().insert(search, (Instant::now(), place));
+    }
 }
 
 impl Node {
@@ -43,7 +62,9 @@ impl Node {
                 (vec![key], Taken::TheKey)
             }
             FactStatement::RevokeMessage { key, .. } => (vec![key], Taken::Any),
-            FactStatement::Revoke { source } => return self.keep_of_source(caller, source).await,
+            FactStatement::Revoke { source } => {
+                return self.keep_opt_outs_of_source(caller, source, SEARCH_TIME_MAX).await;
+            }
             _ => return Ok(()),
         };
         let keys = Vec::from_iter(keys.into_iter().filter_map(|key| key.parse().ok()));
@@ -52,28 +73,33 @@ impl Node {
         self.store_copies(caller, read.await?).await
     }
 
-    async fn keep_of_source(&self, caller: &Caller, source: &str) -> Result<(), Error> {
+    /// Gives customers copies of the opt-outs that the revocation of a source would take from them.
+    /// It fails if the search needs more than this time, and the next call continues it.
+    pub async fn keep_opt_outs_of_source(
+        &self,
+        caller: &Caller,
+        source: &str,
+        time: Duration,
+    ) -> Result<(), Error> {
         self.local.barrier().await?;
-        let (id, mut after) = (Source(source.to_owned()).id(), None);
-        let began = Instant::now();
-        while began.elapsed() < SEARCH_TIME_MAX {
+        let (id, began) = (Source(source.to_owned()).id(), Instant::now());
+        let mut after = self.paused_searches.take((caller.workspace, id));
+        loop {
             let read = move |context: &ReadContext<'_>| {
                 let page = context.rows().evidence_from(id, after.as_ref(), PAGE_STRANDS)?;
                 Ok((of_strands(context, &page)?, page.last))
             };
-            let copies;
-            (copies, after) = self.reads.read_for_write(caller, read).await?;
+            let (copies, last) = self.reads.read_for_write(caller, read).await?;
             self.store_copies(caller, copies).await?;
-            if after.is_none() {
-                return Ok(());
+            match last {
+                None => return Ok(()),
+                Some(last) if began.elapsed() >= time => {
+                    self.paused_searches.put((caller.workspace, id), last);
+                    return Err(unfinished(last));
+                }
+                Some(_) => after = last,
             }
         }
-        tracing::warn!(
-            source,
-            "search for opt-outs exceeds limit {SEARCH_TIME_MAX:?}: those under the remaining \
-             identifiers get no copies"
-        );
-        Ok(())
     }
 
     async fn store_copies(&self, caller: &Caller, copies: Vec<Interaction>) -> Result<(), Error> {
@@ -82,6 +108,17 @@ impl Node {
         }
         self.ingest.store_accepted(&*self.local.workspace(caller.workspace)?, copies).await
     }
+}
+
+fn unfinished(place: RowKey) -> Error {
+    let RowKey::Evidence { anchor, .. } = place else { unreachable!("{place:?} is no evidence") };
+    // The search follows the ids of vertices, which are hashes.
+    let percent = u32::from(anchor.0[0]) * 100 / 256;
+    let message = format!(
+        "the source is not revoked yet: the search for its opt-outs has covered {percent} % of the \
+         workspace, and continues with the next request"
+    );
+    Error::Unavailable { message }
 }
 
 /// The copies for the profiles of some keys, of the opt-outs under each spelling.

@@ -4,7 +4,7 @@ pub(crate) mod admission;
 mod cluster;
 mod erased;
 pub(crate) mod facts;
-mod kept_opt_outs;
+pub(crate) mod kept_opt_outs;
 mod keys;
 pub(crate) mod layout;
 pub(crate) mod merge_runs;

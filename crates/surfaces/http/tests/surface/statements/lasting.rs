@@ -146,6 +146,36 @@ async fn a_refusal_on_a_device_stays_when_its_source_is_revoked() {
 }
 
 #[tokio::test]
+async fn a_search_for_refusals_that_outlasts_its_request_continues_with_the_next() {
+    let surface = Surface::open().await;
+    let customers = Vec::from_iter(0..200);
+    for some in customers.chunks(50) {
+        let each = |message: &dyn Fn(String) -> Value| {
+            Vec::from_iter(some.iter().map(|number| message(format!("c{number}"))))
+        };
+        // With these three strands for each customer, the search needs two pages.
+        surface.batch(TOKEN, &each(&|id| decision(false, json!({"anonymousId": id})))).await;
+        surface
+            .batch(BASIC, &each(&|id| decision(true, json!({"userId": id, "timestamp": ago(DAY)}))))
+            .await;
+        surface
+            .batch(TOKEN, &each(&|id| json!({"type": "page", "userId": id, "anonymousId": id})))
+            .await;
+    }
+    let caller = surface.node.authenticate_token("token-of-all-scopes").unwrap();
+    let search =
+        || surface.node.keep_opt_outs_of_source(&caller, "everything", std::time::Duration::ZERO);
+    let paused = search().await.unwrap_err().to_string();
+    assert!(paused.contains("the source is not revoked yet"), "{paused}");
+    search().await.unwrap();
+
+    surface.fact(facts()[0].clone()).await;
+    for number in customers {
+        assert_eq!(surface.granted(&format!("user_id:c{number}")).await, false, "{number}");
+    }
+}
+
+#[tokio::test]
 async fn a_refusal_stays_through_the_undo_of_the_import_of_its_address() {
     let surface = Surface::open().await;
     surface.grant("ann").await;
