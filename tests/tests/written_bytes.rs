@@ -5,7 +5,7 @@
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_testing::{Server, ServerOptions, WRITE_KEY_SERVER};
+use acquaint_testing::{Server, ServerOptions, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER};
 use serde_json::{Value, json};
 
 use crate::backup::{call, metric};
@@ -67,28 +67,30 @@ async fn a_message_of_the_benchmarks_stays_within_its_budget() {
 }
 
 #[tokio::test]
-async fn a_lookup_by_login_reads_each_vertex_and_the_head_of_each_anchor_once() {
+async fn a_lookup_by_login_reads_its_vertex_and_the_head_of_each_anchor() {
     let server = core().await;
     let of_scrape = least(&server, READ, async |_| {}).await;
-    for browsers in [0, 3] {
+    for (browsers, key) in [(0, WRITE_KEY_SERVER), (3, WRITE_KEY_SERVER), (4, WRITE_KEY_PUBLIC)] {
         let login = |number| format!("u-{browsers}-{number}");
-        let mut batch = Vec::new();
         for user in (0..5).map(login) {
             let traits = json!({"email": format!("{user}@example.com")});
-            batch.push(json!({"type": "identify", "userId": user, "traits": traits}));
+            let identify = json!({"type": "identify", "userId": user, "traits": traits});
+            let mut batch = vec![identify.clone()];
             for browser in (0..browsers).map(|number| format!("{user}-b{number}")) {
                 batch.push(json!({"type": "page", "anonymousId": browser}));
                 batch.push(json!({"type": "page", "anonymousId": browser, "userId": user}));
             }
+            call(&server, "POST /v1/batch", json!({"batch": [identify]})).await;
+            let request = server.http().post(server.url("/v1/batch")).basic_auth(key, Some(""));
+            let sent = request.json(&json!({"batch": batch})).send().await.unwrap();
+            assert_eq!(sent.status(), 200);
         }
-        call(&server, "POST /v1/batch", json!({"batch": batch})).await;
         let lookup = async |number| {
             let (status, _) = server.get(&format!("/v1/profiles/user_id:{}", login(number))).await;
             assert_eq!(status, 200);
         };
-        // The vertices of the other members say whether a page has only claimed them.
-        let (vertices, heads) = (2 + browsers, 1 + browsers);
-        assert_eq!(least(&server, READ, lookup).await - of_scrape, f64::from(vertices + heads));
+        let heads = 1 + browsers;
+        assert_eq!(least(&server, READ, lookup).await - of_scrape, f64::from(1 + heads), "{key}");
     }
 }
 

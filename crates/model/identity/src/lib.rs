@@ -73,8 +73,9 @@ pub use model::{
     RevokedMessage, RevokedRow, RowKey, RowPrefix, RowValue, Rules, RulesRow,
     SAFEGUARDS_PER_VERTEX_MAX, SHARERS_SHOWN_MAX, SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX,
     SUBGRAPH_VERTICES_PER_RANK_MAX, Safeguard, SafeguardsRow, Scope, Sharing, Sighting, SortedMap,
-    Source, SourceId, SourcePage, Stage, Statement, Step, Stopped, StrandId, StrandPart, Subgraph,
-    SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow, Trust, Undo, ValueId, Vertex, VertexRow,
+    Source, SourceId, SourcePage, Stage, Standing, Statement, Step, Stopped, StrandId, StrandPart,
+    Subgraph, SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow, Trust, Undo, ValueId, Vertex,
+    VertexRow,
 };
 pub use names::{Agreement, MailboxName, NameFields, NameRules, PersonName};
 pub use ownership::periods::PERIODS_MAX;

@@ -389,6 +389,10 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
                     strand: identity::StrandId(STRAND.0),
                     scope: identity::Scope::Days(vec![placement::DAYS]),
                 }],
+                // A server's, with claims and a login.
+                standings: vec![Some(
+                    acquaint_storage::codec::decode_body("", 1, &[2, 9]).unwrap(),
+                )],
             }),
         ),
         ("pending-count", RowValue::PendingCount(300)),

@@ -22,6 +22,7 @@ mod rules;
 mod safeguard;
 mod sorted_map;
 mod stage;
+mod standing;
 mod subgraph;
 mod tables;
 pub(crate) mod vendor_ids;
@@ -55,6 +56,7 @@ pub use rules::{NamespaceRule, Rules, Sharing};
 pub use safeguard::{KeptOwners, SAFEGUARDS_PER_VERTEX_MAX, Safeguard, SafeguardsRow};
 pub use sorted_map::SortedMap;
 pub use stage::{LAYER_MAX, Stage};
+pub use standing::Standing;
 pub use subgraph::{
     SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX, SUBGRAPH_VERTICES_PER_RANK_MAX, Subgraph,
     SubgraphVertex,

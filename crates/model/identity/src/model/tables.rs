@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::{
     Class, Day, Description, EpochsRow, Evidence, EvidenceIdentifier, FactId, FactRow,
     GuessedLogin, IdentifierId, KeyId, Member, Placement, Rank, Reason, RowKey, RulesRow,
-    SafeguardsRow, Scope, SortedMap, Source, StrandPart, Trust, ValueId,
+    SafeguardsRow, Scope, SortedMap, Source, Standing, StrandPart, Trust, ValueId,
 };
 
 /// A vertex of the graph.
@@ -433,7 +433,7 @@ value! {
 
 /// The members of a profile in one row, so that a lookup reads no range.
 ///
-/// It is a copy of the profile row, of the scopes in its vertex rows and of its member rows. It is
+/// It is a copy of the profile row, of its member rows and of parts of its vertex rows. It is
 /// absent if the profile has more than [`crate::EXTENT_ROWS_MAX`] member rows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtentRow {
@@ -443,6 +443,8 @@ pub struct ExtentRow {
     pub members: Vec<Member>,
     /// The strands of the profile that are stored under unowned identifiers.
     pub strands: Vec<StrandPart>,
+    /// The standing of each member, in their order. One whose row is gone has none.
+    pub standings: Vec<Option<Standing>>,
 }
 
 /// The progress of a pending task.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{CandidateRow, IdentifierId, KeyId, Rank, Scope, StrandId};
+use crate::model::{CandidateRow, IdentifierId, KeyId, Rank, Scope, SortedMap, Standing, StrandId};
 
 /// The answer to a lookup by vertex.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,6 +62,8 @@ pub struct ProfileView {
     pub members: Vec<Member>,
     /// Strands of this profile that are stored under unowned identifiers.
     pub strands: Vec<StrandPart>,
+    /// The standings of the members, if the profile has an extent.
+    pub standings: SortedMap<KeyId, Standing>,
     /// Whether work on a member is pending.
     pub pending: bool,
     /// Whether identifiers are left out, because there are more than [`IDENTIFIERS_SHOWN_MAX`].

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! profile row ─► vertices ─┬─► vertex row: scope of its own interactions ─┬─► extent row
-//!                          └─► member rows: identifiers, assets, strands ─┘
+//!                          └─► member rows: identifiers, assets, strands ─┤
+//!                              their vertex rows: standings ──────────────┘
 //! ```
 //!
 //! - An extent is a function of these rows. [`refresh`] derives it again at the end of every
@@ -11,8 +12,10 @@
 //!   ranges. Otherwise a customer with a million browsers would cost a million rows with each
 //!   further one.
 
-use crate::model::{EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, RowKey, Table};
-use crate::query::lookup::gather;
+use crate::model::{
+    EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, RowKey, Standing, Table,
+};
+use crate::query::lookup::{Gathered, gather};
 use crate::store::graph::Graph;
 
 /// Updates the extents of all profiles that the command has changed. Returns the ids of the
@@ -20,6 +23,7 @@ use crate::store::graph::Graph;
 pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, E> {
     let mut holders: Vec<KeyId> = graph.rescoped().iter().copied().collect();
     holders.extend(graph.written_under(Table::Members));
+    holders.extend(graph.holders_of_changed_standings());
     holders.sort_unstable();
     holders.dedup();
     let mut roots = graph.written_under(Table::Profile);
@@ -34,13 +38,13 @@ pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, 
     roots.dedup();
     let mut changed = Vec::new();
     for root in roots {
-        let extent = extent(graph, root)?;
         let known = graph.extent(root)?;
-        let is_same = known.as_deref() == extent.as_ref();
-        if !is_same || extent.is_none() {
+        let extent = extent(graph, root, known.as_deref())?;
+        let both = known.as_deref().zip(extent.as_ref());
+        if both.is_none_or(|(known, extent)| !has_same_members(known, extent)) {
             changed.extend(graph.profile(root)?.map(|profile| profile.canonical));
         }
-        if !is_same {
+        if known.as_deref() != extent.as_ref() {
             match extent {
                 Some(extent) => graph.put(RowKey::Extent { root }, extent)?,
                 None => graph.delete(RowKey::Extent { root })?,
@@ -50,15 +54,40 @@ pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, 
     Ok(changed)
 }
 
+fn has_same_members(a: &ExtentRow, b: &ExtentRow) -> bool {
+    (a.canonical, &a.members, &a.strands) == (b.canonical, &b.members, &b.strands)
+}
+
 /// Derives the extent of a profile. Returns `None` if there is none, or it is too large or capped.
-fn extent<E>(graph: &mut Graph<'_, E>, root: KeyId) -> Result<Option<ExtentRow>, E> {
+pub(crate) fn extent<E>(
+    graph: &mut Graph<'_, E>,
+    root: KeyId,
+    known: Option<&ExtentRow>,
+) -> Result<Option<ExtentRow>, E> {
     let Some(profile) = graph.profile(root)? else {
         return Ok(None);
     };
-    let gathered = gather(graph, &profile, EXTENT_ROWS_MAX)?;
-    Ok((!gathered.truncated && !gathered.capped).then_some(ExtentRow {
-        canonical: profile.canonical,
-        members: gathered.members,
-        strands: gathered.strands,
-    }))
+    let Gathered { members, strands, truncated, capped } =
+        gather(graph, &profile, EXTENT_ROWS_MAX)?;
+    if truncated || capped {
+        return Ok(None);
+    }
+    let standings = members.iter().map(|member| standing(graph, member.vertex, known));
+    let standings = standings.collect::<Result<_, E>>()?;
+    Ok(Some(ExtentRow { canonical: profile.canonical, members, strands, standings }))
+}
+
+fn standing<E>(
+    graph: &mut Graph<'_, E>,
+    vertex: KeyId,
+    known: Option<&ExtentRow>,
+) -> Result<Option<Standing>, E> {
+    // A further browser must not cost a read for each earlier one, which the command left alone.
+    if let Some(known) = known.filter(|_| !graph.holds(vertex))
+        && let Some(at) = known.members.iter().position(|member| member.vertex == vertex)
+    {
+        return Ok(known.standings[at]);
+    }
+    let rules = graph.rules;
+    Ok(graph.vertex(vertex)?.map(|row| Standing::of(row, rules)))
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::model::{
     Class, ExtentRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId, KeyId, LAYER_MAX, Lookup,
     Member, MemberIdentifier, Placement, ProfileRow, ProfileView, Rank, RowKey, RowPrefix,
-    RowValue, Rules, SHARERS_SHOWN_MAX, StrandPart, VertexRow,
+    RowValue, Rules, SHARERS_SHOWN_MAX, SortedMap, StrandPart, VertexRow,
 };
 use crate::ownership::membership::ALL_STRANDS;
 use crate::ownership::refused_owners;
@@ -157,9 +157,12 @@ fn sharers<E>(
 
 /// The profile of a root, with its members.
 pub(crate) fn view<E>(graph: &mut Graph<'_, E>, root: KeyId) -> Result<Option<ProfileView>, E> {
+    let mut known = SortedMap::new();
     let (canonical, gathered) = match graph.extent(root)? {
         Some(extent) => {
-            let ExtentRow { canonical, members, strands } = Arc::unwrap_or_clone(extent);
+            let ExtentRow { canonical, members, strands, standings } = Arc::unwrap_or_clone(extent);
+            let standings = members.iter().zip(standings);
+            known = standings.filter_map(|(one, own)| Some((one.vertex, own?))).collect();
             let gathered = Gathered { members, strands, truncated: false, capped: false };
             (canonical, gathered)
         }
@@ -177,6 +180,7 @@ pub(crate) fn view<E>(graph: &mut Graph<'_, E>, root: KeyId) -> Result<Option<Pr
         canonical,
         members: gathered.members,
         strands: gathered.strands,
+        standings: known,
         pending,
         truncated: gathered.truncated,
         capped: gathered.capped,

@@ -29,14 +29,13 @@ use std::sync::Arc;
 
 use crate::drain::drain;
 use crate::intake::sources::Stored;
-use crate::query::lookup::gather;
+use crate::query::extent::extent;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 use crate::{
-    Cause, Day, EXTENT_ROWS_MAX, Effects, Evidence, EvidenceIdentifier, Fact, FactId, IdentifierId,
-    KeyId, Matching, MatchingFunction, MatchingKey, Memory, Moment, Placement, Rank, Reader,
-    Resolver, RowKey, RowPrefix, RowValue, Rules, Source, Stage, Statement, StrandId, Trust, Undo,
-    ValueId,
+    Cause, Day, Effects, Evidence, EvidenceIdentifier, Fact, FactId, IdentifierId, KeyId, Matching,
+    MatchingFunction, MatchingKey, Memory, Moment, Placement, Rank, Reader, Resolver, RowKey,
+    RowPrefix, RowValue, Rules, Source, Stage, Statement, StrandId, Trust, Undo, ValueId,
 };
 
 pub(crate) const NAMESPACES: [(&str, bool); 8] = [
@@ -363,12 +362,8 @@ pub(crate) fn outdated(world: &World) -> Option<String> {
     let mut pending = 0;
     for (key, value) in world.memory.rows() {
         match (key, value) {
-            (RowKey::Profile { root }, RowValue::Profile(profile)) => {
-                let gathered = gather(&mut graph, profile, EXTENT_ROWS_MAX).unwrap();
-                if !gathered.truncated && !gathered.capped {
-                    let extent = (profile.canonical, gathered.members, gathered.strands);
-                    extents.insert(*root, extent);
-                }
+            (RowKey::Profile { root }, _) => {
+                extents.extend(extent(&mut graph, *root, None).unwrap().map(|row| (*root, row)));
             }
             (RowKey::Pending { .. }, _) => pending += 1,
             _ => {}
@@ -376,11 +371,10 @@ pub(crate) fn outdated(world: &World) -> Option<String> {
     }
     for (key, value) in world.memory.rows() {
         if let (RowKey::Extent { root }, RowValue::Extent(row)) = (key, value) {
-            let copy = (row.canonical, row.members.clone(), row.strands.clone());
             let expected = extents.remove(root);
-            if expected.as_ref() != Some(&copy) {
+            if expected.as_ref() != Some(row) {
                 return Some(format!(
-                    "the extent of {root:?} is {copy:?}, and should be {expected:?}"
+                    "the extent of {root:?} is {row:?}, and should be {expected:?}"
                 ));
             }
         }

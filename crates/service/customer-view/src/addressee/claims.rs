@@ -43,11 +43,11 @@ impl ReadContext<'_> {
         let mut found = Claimants::default();
         for address in view.members.iter().filter(|one| self.is_address(one.rank) && is_wanted(one))
         {
-            let row = self.vertex_row(address.vertex)?;
-            let has_login = row.neighbours.keys().any(|rank| self.is_login(*rank));
-            if row.claims.is_empty() || has_login && row.trust() > Trust::Public {
+            let standing = self.standing(address.vertex, view)?;
+            if !standing.has_claims() || standing.has_login() && standing.trust > Trust::Public {
                 continue;
             }
+            let row = self.vertex_row(address.vertex)?;
             let claims = self.claims(address.vertex, &row, Some(view), rows_max)?;
             found.has_more |= claims.has_more;
             for (_, customer) in claims.customers {

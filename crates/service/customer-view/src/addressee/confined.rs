@@ -49,7 +49,8 @@ impl ReadContext<'_> {
     pub(crate) fn check_proof(&self, own: KeyId, view: &ProfileView) -> Result<(), Error> {
         let mut is_alone = true;
         for other in self.persons(view).filter(|member| member.vertex != own) {
-            is_alone = is_alone && self.is_like_browser(&*self.vertex_row(other.vertex)?);
+            is_alone = is_alone
+                && self.is_like_browser(other.rank, self.vertex_row(other.vertex)?.trust());
         }
         if is_alone {
             return Ok(());

@@ -58,7 +58,7 @@ impl ReadContext<'_> {
             return Ok(false);
         }
         for other in others() {
-            if self.vertex_row(other.vertex)?.trust() == Trust::Server {
+            if self.standing(other.vertex, view)?.trust == Trust::Server {
                 return Ok(false);
             }
         }

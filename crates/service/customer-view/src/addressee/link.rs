@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::{
-    KeyId, Member, ProfileView, Reader, RowKey, RowValue, Statement, Trust, VertexRow,
+    KeyId, Member, ProfileView, Rank, Reader, RowKey, RowValue, Statement, Trust, VertexRow,
 };
 
 use crate::ReadContext;
@@ -44,6 +44,9 @@ impl ReadContext<'_> {
         let mut open = Vec::from_iter(vertices);
         let mut found = BTreeSet::from_iter(open.iter().copied());
         while let Some(vertex) = open.pop() {
+            if !self.standing(vertex, view)?.has_facts() {
+                continue;
+            }
             for &fact in &self.vertex_row(vertex)?.facts {
                 let Some(RowValue::Fact(row)) = self.rows().get(&RowKey::Fact { fact })? else {
                     continue;
@@ -72,7 +75,7 @@ impl ReadContext<'_> {
     ) -> Result<KeyLink, Error> {
         match row.trust() {
             Trust::Public => Ok(KeyLink::Claimed),
-            _ if !self.is_device(row.rank) => self.link_of_person(row, view),
+            _ if !self.is_device(row.rank) => self.link_of_person(vertex, row.rank, view),
             Trust::Server if self.persons(view).next().is_none() => Ok(KeyLink::Server),
             // The links of a vertex whose trust has just risen can still count claims.
             _ if view.pending => Ok(KeyLink::Claimed),
@@ -83,16 +86,17 @@ impl ReadContext<'_> {
     /// The link of a login, an address, a number or a card.
     pub(super) fn link_of_person(
         &self,
-        row: &VertexRow,
+        vertex: KeyId,
+        rank: Rank,
         view: &ProfileView,
     ) -> Result<KeyLink, Error> {
-        match row.trust() {
+        match self.standing(vertex, view)?.trust {
             // Only servers join two identifiers that servers have sent.
             Trust::Server => Ok(KeyLink::Server),
             // The hash proves a login, and not an address that was typed beside it.
-            Trust::Verified if self.is_login(row.rank) => {
+            Trust::Verified if self.is_login(rank) => {
                 for member in self.persons(view) {
-                    if self.vertex_row(member.vertex)?.trust() == Trust::Server {
+                    if self.standing(member.vertex, view)?.trust == Trust::Server {
                         return Ok(KeyLink::Claimed);
                     }
                 }
@@ -116,7 +120,7 @@ impl ReadContext<'_> {
                     let leads_on = step == KeyLink::Server && seen.insert(other.vertex);
                     open.extend(leads_on.then_some(other.vertex));
                 } else if step > best {
-                    let person = self.link_of_person(&*self.vertex_row(other.vertex)?, view)?;
+                    let person = self.link_of_person(other.vertex, other.rank, view)?;
                     best = best.max(step.min(person));
                 }
                 if best == KeyLink::Server {

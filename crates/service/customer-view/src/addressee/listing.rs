@@ -19,7 +19,8 @@ impl ReadContext<'_> {
         }
         for member in self.persons(whole) {
             let row = self.vertex_row(member.vertex)?;
-            let needs_proof = row.trust() < Trust::Server && !self.is_like_browser(&row);
+            let needs_proof =
+                row.trust() < Trust::Server && !self.is_like_browser(row.rank, row.trust());
             if needs_proof && self.is_claimed(member.vertex, whole)? {
                 claimed.push(member);
             }

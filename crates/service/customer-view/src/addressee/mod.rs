@@ -23,7 +23,8 @@ use std::sync::Arc;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::{
-    Class, KeyId, Member, Placement, ProfileView, Rank, Reader, RowKey, RowValue, Trust, VertexRow,
+    Class, KeyId, Member, Placement, ProfileView, Rank, Reader, RowKey, RowValue, Standing, Trust,
+    VertexRow,
 };
 use acquaint_profile::{Identifier, Identifiers, Profile};
 
@@ -94,9 +95,9 @@ impl ReadContext<'_> {
     }
 
     /// Whether a vertex is a device, or the vendor id of a chat in which a visitor types addresses.
-    fn is_like_browser(&self, row: &VertexRow) -> bool {
-        let is_vendor_id = self.serving_rules().rules.is_vendor_id(row.rank);
-        self.is_device(row.rank) || is_vendor_id && row.trust() == Trust::Public
+    fn is_like_browser(&self, rank: Rank, trust: Trust) -> bool {
+        let is_vendor_id = self.serving_rules().rules.is_vendor_id(rank);
+        self.is_device(rank) || is_vendor_id && trust == Trust::Public
     }
 
     fn is_login(&self, rank: Rank) -> bool {
@@ -172,6 +173,14 @@ impl ReadContext<'_> {
         Identifiers::new(&self.workspace.namespaces, vec![identifier]).map_err(|error| {
             Error::Inconsistent(format!("cannot use a stored identifier: {error}"))
         })
+    }
+
+    /// The standing of a vertex. It needs no read if the view has it.
+    fn standing(&self, vertex: KeyId, view: &ProfileView) -> Result<Standing, Error> {
+        match view.standings.get(&vertex) {
+            Some(standing) => Ok(*standing),
+            None => Ok(Standing::of(&*self.vertex_row(vertex)?, &self.serving_rules().rules)),
+        }
     }
 
     fn vertex_row(&self, vertex: KeyId) -> Result<Arc<VertexRow>, Error> {

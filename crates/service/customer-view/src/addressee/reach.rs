@@ -20,7 +20,6 @@ use acquaint_api::profiles::KeyLink;
 use acquaint_error::Error;
 use acquaint_identity::{
     IdentifierId, KeyId, Lookup, Member, ProfileView, Reader, Scope, StrandId, StrandPart, Trust,
-    VertexRow,
 };
 
 use super::link::{PAIRS_MAX, is_near};
@@ -109,7 +108,7 @@ impl ReadContext<'_> {
         }
         let mut proved = BTreeSet::new();
         for person in self.persons(&whole) {
-            if self.link_of_person(&*self.vertex_row(person.vertex)?, &whole)? > KeyLink::Claimed {
+            if self.link_of_person(person.vertex, person.rank, &whole)? > KeyLink::Claimed {
                 proved.insert(person.vertex);
             }
         }
@@ -138,7 +137,7 @@ impl ReadContext<'_> {
     /// stay with the address, whichever login claims it.
     fn chats_of(&self, address: KeyId, whole: &ProfileView) -> Result<Vec<Member>, Error> {
         let row = self.vertex_row(address)?;
-        if !self.is_address(row.rank) || self.is_like_browser(&row) {
+        if !self.is_address(row.rank) || self.is_like_browser(row.rank, row.trust()) {
             return Ok(Vec::new());
         }
         let mut kept = BTreeSet::from([address]);
@@ -146,8 +145,8 @@ impl ReadContext<'_> {
         for _ in 0..2 {
             for member in self.persons(whole) {
                 let row = self.vertex_row(member.vertex)?;
-                if self.is_like_browser(&row)
-                    && self.best_step(member.vertex, &row, &kept, whole)?.is_some()
+                if self.is_like_browser(row.rank, row.trust())
+                    && self.best_step(member.vertex, &kept, whole)?.is_some()
                 {
                     kept.insert(member.vertex);
                 }
@@ -171,6 +170,7 @@ impl ReadContext<'_> {
             canonical: row.canonical,
             members: Vec::from_iter(own),
             strands: Vec::new(),
+            standings: whole.standings.clone(),
             pending: whole.pending,
             truncated: false,
             capped: false,
@@ -185,8 +185,8 @@ impl ReadContext<'_> {
         // spared the rows of its browsers.
         let has_pages = !self.workspace.public_sources.is_empty();
         for member in whole.members.iter().filter(|one| has_pages || !self.is_device(one.rank)) {
-            let row = self.vertex_row(member.vertex)?;
-            if row.trust() < Trust::Server || has_claims(&row) {
+            let standing = self.standing(member.vertex, whole)?;
+            if standing.trust < Trust::Server || standing.has_claims() || standing.has_mails() {
                 return Ok(false);
             }
         }
@@ -215,15 +215,14 @@ impl ReadContext<'_> {
             if kept.contains(&member.vertex) {
                 continue;
             }
-            let row = self.vertex_row(member.vertex)?;
-            let best_step = || self.best_step(member.vertex, &row, &leading, whole);
+            let standing = self.standing(member.vertex, whole)?;
+            let best_step = || self.best_step(member.vertex, &leading, whole);
             let has_messages = member.identifiers.iter().any(|one| one.is_anchor);
-            let is_browser = self.is_like_browser(&row);
-            let is_attached = match (is_browser, row.trust()) {
+            let is_browser = self.is_like_browser(member.rank, standing.trust);
+            let is_attached = match (is_browser, standing.trust) {
                 (true, Trust::Server) => {
                     // A mail can be forwarded, so its reader's messages are not the receiver's.
-                    let is_claimed =
-                        !row.claims.is_empty() || has_messages && !row.mails.is_empty();
+                    let is_claimed = standing.has_claims() || has_messages && standing.has_mails();
                     !has_gap && !is_claimed || best_step()? > Some(KeyLink::Claimed)
                 }
                 (false, Trust::Server) => false,
@@ -241,14 +240,14 @@ impl ReadContext<'_> {
     fn best_step(
         &self,
         vertex: KeyId,
-        row: &VertexRow,
         others: &BTreeSet<KeyId>,
         whole: &ProfileView,
     ) -> Result<Option<KeyLink>, Error> {
-        let near = whole.members.iter().filter(|one| is_near(row, one));
+        let row = self.vertex_row(vertex)?;
+        let near = whole.members.iter().filter(|one| is_near(&row, one));
         let mut best = None;
         for other in near.filter(|one| others.contains(&one.vertex)).take(PAIRS_MAX) {
-            best = best.max(self.step(vertex, row, other)?);
+            best = best.max(self.step(vertex, &row, other)?);
             if best > Some(KeyLink::Claimed) {
                 break;
             }
@@ -333,11 +332,6 @@ impl ReadContext<'_> {
         }
         Ok(claims)
     }
-}
-
-/// Whether a page or a link in a mail has connected a vertex with another one.
-fn has_claims(row: &VertexRow) -> bool {
-    !row.claims.is_empty() || !row.mails.is_empty()
 }
 
 fn has_id(member: &Member, id: IdentifierId) -> bool {

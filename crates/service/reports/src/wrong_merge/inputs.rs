@@ -166,6 +166,7 @@ impl Facts {
             canonical: id,
             members: vec![Member { vertex: root, rank, key, scope: Scope::All, identifiers }],
             strands: Vec::new(),
+            standings: Default::default(),
             pending: false,
             truncated: false,
             capped: false,

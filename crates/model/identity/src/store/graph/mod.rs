@@ -14,7 +14,7 @@ use std::sync::Arc;
 use self::held_vertex::HeldVertex;
 use crate::model::{
     Effects, Evidence, EvidenceChange, EvidenceIdentifier, IdentifierId, KeyId, MatchingKey, Rank,
-    Reader, RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Table, Vertex,
+    Reader, RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Standing, Table, Vertex,
     VertexRow,
 };
 use crate::store::bonds::{Bonds, End};
@@ -121,6 +121,24 @@ impl<'a, E> Graph<'a, E> {
         let vertices = self.vertices.borrow();
         let written = vertices.iter().filter(|(_, held)| held.written.contains(table));
         written.map(|(vertex, _)| *vertex).collect()
+    }
+
+    /// Whether the command has read the record of a vertex, and so may have changed it.
+    pub(crate) fn holds(&self, vertex: KeyId) -> bool {
+        self.vertices.borrow().contains_key(&vertex)
+    }
+
+    /// The holders of the vertices whose standing the command has changed.
+    pub(crate) fn holders_of_changed_standings(&self) -> Vec<KeyId> {
+        let standing = |row: Option<&VertexRow>| row.map(|row| Standing::of(row, self.rules));
+        let mut holders = Vec::new();
+        for held in self.vertices.borrow().values().filter(|held| held.changed.is_some()) {
+            let [old, new] = [held.stored.as_deref(), held.now()].map(|one| one?.row());
+            if standing(old) != standing(new) {
+                holders.extend(old.iter().chain(&new).flat_map(|row| row.holders.keys()));
+            }
+        }
+        holders
     }
 
     /// Records that the scope of a vertex over its own interactions changed.
