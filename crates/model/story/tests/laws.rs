@@ -46,6 +46,20 @@ fn interactions() -> impl Strategy<Value = Vec<Interaction>> {
     })
 }
 
+#[test]
+fn the_invoices_of_a_page_do_not_part_a_refund_from_its_total() {
+    let mut sent = script(
+        r#"web: Invoice Paid {"order_id": 1}
+        shop: Order Updated {"order_id": 1, "total": 1}
+        web: Invoice Paid {"order_id": 1}
+        shop: Order Refunded {"order_id": 1}"#,
+    );
+    (0..).zip(&mut sent).for_each(|(at, one)| one.time = Timestamp(at * HALF_MONTH_MS));
+    let rules = OrderRules { servers_only: true, ..DEFAULT };
+    let totals = profile(&sent).orders(rules).into_values().next().unwrap().counted;
+    assert_eq!(totals.refunded.0, 1_000_000);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(61), ..ProptestConfig::with_cases(400) })]
 

@@ -101,6 +101,26 @@ pub struct Settlement {
 impl Settlement {
     /// Settles the entries with one id, in any sequence: the order, and then its renewals.
     pub fn all(entries: &[Sent<'_>], rules: &OrderRules<'_>) -> Vec<Self> {
+        let mut all = Self::by_period(entries, rules);
+        if all.iter().any(|one| !one.is_of_counted_source()) {
+            Self::keep_counted_refunds(&mut all, entries, rules);
+        }
+        all
+    }
+
+    /// Gives the periods that another source leads the refunds of the sources that count. These
+    /// depend neither on what it claims, nor on the periods into which it divides their entries.
+    fn keep_counted_refunds(all: &mut [Self], entries: &[Sent<'_>], rules: &OrderRules<'_>) {
+        let mut counted = entries.to_vec();
+        counted.retain(|(sender, _)| rules.counts(sender));
+        all.iter_mut().for_each(|one| one.refunds.clear());
+        for refund in Self::by_period(&counted, rules).into_iter().flat_map(|one| one.refunds) {
+            let later = all.partition_point(|one| one.renewed <= Some(refund.time));
+            all[later - 1].refunds.push(refund);
+        }
+    }
+
+    fn by_period(entries: &[Sent<'_>], rules: &OrderRules<'_>) -> Vec<Self> {
         if entries.iter().filter(|(_, entry)| entry.step.places()).count() < 2 {
             return vec![Self::of(entries, rules)];
         }
@@ -134,15 +154,7 @@ impl Settlement {
         entries.retain(|(_, entry)| entry.step == OrderStep::Refunded);
         own.refund(&entries, prices);
 
-        if !own.is_of_counted_source() {
-            // A refund of a source that counts does not depend on what others claim.
-            let mut counted = all.to_vec();
-            counted.retain(|(sender, _)| rules.counts(sender));
-            own.refunds = match counted.is_empty() {
-                true => Vec::new(),
-                false => Self::of(&counted, rules).refunds,
-            };
-        } else if stop.is_some() {
+        if stop.is_some() {
             own.refunds.clear();
         }
         own
