@@ -126,17 +126,19 @@ fn find_holders<E>(
     by_rank.sort();
     let vertices = by_rank.iter().map(|(_, vertex)| *vertex).collect();
     let holders = match graph.safeguards(anchor_vertex)?.followed_by(&vertices) {
-        Some(vertex) => {
-            let owners =
-                graph.vertex(vertex)?.and_then(|row| owners(&row.placement, vertex, anchor_vertex));
-            owners.unwrap_or_else(|| held_by(vertex))
-        }
+        Some(vertex) => following(graph, vertex)?,
         None => {
             let strand = Strand { vertices: &by_rank, anchor: anchor_vertex };
             strand.holders(graph, &evidence)?
         }
     };
     Ok(Some(AttributionRow { anchor: first.anchor, anchor_vertex, vertices, holders }))
+}
+
+/// The holders of a strand that follows a vertex, which keeps the days without an owner.
+pub(crate) fn following<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Holders, E> {
+    let owners = graph.vertex(vertex)?.and_then(|row| owners(&row.placement, vertex, vertex));
+    Ok(owners.unwrap_or_else(|| held_by(vertex)))
 }
 
 fn held_by(holder: KeyId) -> Holders {

@@ -3,12 +3,14 @@
 //! A *customer* is a profile of the graph before. It gains if it takes in another customer, or an
 //! asset, a day or a strand that belonged to another one or to nobody.
 
+mod strands;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::intake::safeguards::is_full;
 use crate::model::{
-    Day, KeptOwners, KeyId, OwnershipPeriod, Placement, RowPrefix, Safeguard, Scope, Sharing,
-    SortedMap, Stage, StrandId, Trust, VertexRow,
+    Day, KeptOwners, KeyId, OwnershipPeriod, Placement, RowPrefix, Safeguard, Sharing, Stage,
+    StrandId, VertexRow,
 };
 use crate::ownership::attribution::serves;
 use crate::ownership::membership::{has_no_owner, profile_root};
@@ -207,102 +209,6 @@ impl<'a, E> Comparison<'a, E> {
             }
         }
         Ok(last)
-    }
-
-    /// A strand that goes to another customer on one of its days.
-    fn compare_strand(&mut self, strand: StrandId) -> Result<(), E> {
-        let attribution = self.before.attribution(strand)?.or(self.after.attribution(strand)?);
-        let Some(anchor) = attribution.map(|row| row.anchor_vertex) else { return Ok(()) };
-        let (Some(old), Some(new)) = (
-            Held::of(&mut self.before, anchor, strand)?,
-            Held::of(&mut self.after, anchor, strand)?,
-        ) else {
-            return Ok(());
-        };
-        let days = new.days.clone().unwrap_or_else(|| old.turns().chain(new.turns()).collect());
-        let moves = days.iter().filter_map(|day| old.holder(*day).zip(new.holder(*day)));
-        for (from, to) in moves.collect::<BTreeSet<_>>() {
-            // The strands that a lent asset holds itself are not those of its owner.
-            let was_nobodys =
-                from != to && self.before.vertex(from)?.is_some_and(VertexRow::is_lent);
-            let has_moved = was_nobodys || self.customer(from)? != self.customer(to)?;
-            if has_moved && self.is_customer(to)? {
-                return self.keep_strand(strand, &old);
-            }
-        }
-        Ok(())
-    }
-
-    /// Whether a holder stands for a person afterwards, and not for the rest of a shared vertex.
-    fn is_customer(&mut self, holder: KeyId) -> Result<bool, E> {
-        let rules = self.after.rules;
-        Ok(self.after.vertex(holder)?.is_some_and(|row| {
-            row.placement.holder(holder).is_some()
-                && (rules.namespace(row.rank).exclusive || !has_no_owner(row, rules))
-        }))
-    }
-
-    /// Lets a strand follow the vertex that had decided about it. Only the strands of a mailbox
-    /// without one owner can do so.
-    fn keep_strand(&mut self, strand: StrandId, old: &Held) -> Result<(), E> {
-        let (anchor, rules) = (old.anchor, self.after.rules);
-        if self.after.attribution(strand)?.is_none() {
-            if self.after.vertex(anchor)?.is_some_and(|row| rules.is_mailbox(row.rank)) {
-                self.add(Stage::STRAND, Safeguard::Shared(anchor))?;
-            }
-            return Ok(());
-        }
-        let had_it = |holder: &KeyId| *holder != anchor && old.holders.contains_key(holder);
-        let mut follows = anchor;
-        for vertex in old.vertices.iter().rev() {
-            let has_led = self.before.vertex(*vertex)?.is_some_and(|row| match &row.placement {
-                Placement::Unowned { sharers } => sharers.iter().any(had_it),
-                owned => periods_of(owned).iter().any(|period| had_it(&period.owner)),
-            });
-            follows = if has_led || had_it(vertex) { *vertex } else { follows };
-        }
-        let vertices = old.vertices.iter().copied().collect();
-        self.add(Stage::STRAND, Safeguard::Strand { anchor, vertices, follows })
-    }
-}
-
-/// A strand with the vertices that hold its interactions.
-struct Held {
-    anchor: KeyId,
-    /// The strongest first.
-    vertices: Vec<KeyId>,
-    /// The days of its interactions. The evidence of a public key has those of their receipt.
-    days: Option<BTreeSet<Day>>,
-    holders: SortedMap<KeyId, Scope>,
-}
-
-impl Held {
-    fn of<E>(graph: &mut Graph<'_, E>, anchor: KeyId, strand: StrandId) -> Result<Option<Self>, E> {
-        let evidence = graph.counted_evidence(anchor, strand)?;
-        let Some(first) = evidence.first() else { return Ok(None) };
-        let holders = match graph.attribution(strand)? {
-            Some(row) => row.holders.clone(),
-            None => graph.vertex(anchor)?.map(|row| row.holders.clone()).unwrap_or_default(),
-        };
-        let mut vertices = graph.vertices_of(first);
-        vertices.sort_by_key(|(vertex, rank)| (*rank, *vertex));
-        let vertices = vertices.into_iter().map(|(vertex, _)| vertex).collect();
-        let days = evidence.iter().flat_map(|one| &one.days).copied();
-        let days = (first.trust == Trust::Server).then(|| days.collect());
-        Ok(Some(Self { anchor, vertices, days, holders }))
-    }
-
-    /// The days on which its holder can change.
-    fn turns(&self) -> impl Iterator<Item = Day> {
-        let ranges = self.holders.values().flat_map(|scope| match scope {
-            Scope::Days(ranges) | Scope::Except(ranges) => &ranges[..],
-            Scope::All | Scope::Strands => &[],
-        });
-        ranges.flat_map(|days| [days.first, Day(days.last.0.saturating_add(1))]).chain([Day(0)])
-    }
-
-    fn holder(&self, day: Day) -> Option<KeyId> {
-        self.holders.iter().find(|(_, scope)| scope.contains(day)).map(|(holder, _)| *holder)
     }
 }
 

@@ -185,23 +185,35 @@ fn check(world: &World, removal: &Removal, facts: &mut Vec<Fact>) -> (World, boo
     (after, gain(world, &removed(world, removal, &[]), removal).is_some())
 }
 
+/// Checks three removals from a household. Returns the number of those that need safeguards.
+fn three_removals(random: &mut Random) -> usize {
+    let (mut world, mut facts, mut harmful) = (household(random), Vec::new(), 0);
+    for _ in 0..3 {
+        let removal = match random.below(3) {
+            0 => expiry(&world, random),
+            _ => erasure(&world, &format!("{}{}", ["u", "e1"][random.below(2)], random.below(3))),
+        };
+        let is_harmful;
+        (world, is_harmful) = check(&world, &removal, &mut facts);
+        harmful += usize::from(is_harmful);
+    }
+    harmful
+}
+
+/// In these households, no vertex of a strand keeps it from others by the owner that it has.
+#[test]
+fn a_strand_of_nobody_stays_so() {
+    for seed in [867, 1354, 1401, 1410, 1425, 1479] {
+        assert!(three_removals(&mut Random::new(seed)) > 0);
+    }
+}
+
 #[test]
 fn erasures_and_expiries_give_nothing_to_others() {
     let (removals, harmful) = (Cell::new(0), Cell::new(0));
     each_seed(100, |random| {
-        let (mut world, mut facts) = (household(random), Vec::new());
-        for _ in 0..3 {
-            let removal = match random.below(3) {
-                0 => expiry(&world, random),
-                _ => {
-                    erasure(&world, &format!("{}{}", ["u", "e1"][random.below(2)], random.below(3)))
-                }
-            };
-            let is_harmful;
-            (world, is_harmful) = check(&world, &removal, &mut facts);
-            removals.set(removals.get() + 1);
-            harmful.set(harmful.get() + usize::from(is_harmful));
-        }
+        harmful.set(harmful.get() + three_removals(random));
+        removals.set(removals.get() + 3);
     });
     assert!(
         harmful.get() * 10 >= removals.get() - 3,
