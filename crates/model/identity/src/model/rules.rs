@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    Class, KeyPattern, LinkRow, MatchingFunction, Rank, SortedMap, Trust, VertexRow, vendor_ids,
+    Class, KeyPattern, LinkRow, MatchingFunction, Rank, SortedMap, Standing, Trust, VertexRow,
+    vendor_ids,
 };
 use crate::names::{Agreement, NameRules, Slip};
 
@@ -119,6 +120,14 @@ impl Rules {
     #[must_use]
     pub fn namespace(&self, rank: Rank) -> &NamespaceRule {
         self.namespaces.get(usize::from(rank.0)).unwrap_or_else(|| &vendor_ids::RULE)
+    }
+
+    /// The standing of a vertex with this row.
+    #[must_use]
+    pub fn standing(&self, row: &VertexRow) -> Standing {
+        let (claims, mails) = (!row.claims.is_empty(), !row.mails.is_empty());
+        let login = row.neighbours.keys().any(|rank| self.namespace(*rank).exclusive);
+        Standing::new(row.trust(), [claims, mails, !row.facts.is_empty(), login])
     }
 
     /// The number of distinct neighbours of rank `to` beyond which a vertex of rank `from` is a

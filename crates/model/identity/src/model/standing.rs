@@ -2,15 +2,15 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{Rules, Trust, VertexRow};
+use crate::model::Trust;
 
 const CLAIMS: u8 = 1;
 const MAILS: u8 = 1 << 1;
 const FACTS: u8 = 1 << 2;
 const LOGIN: u8 = 1 << 3;
 
-/// A summary of a [`VertexRow`]. An extent has that of each member, so that a lookup need not read
-/// their records.
+/// A summary of the row of a vertex. An extent has that of each member, so that a lookup need not
+/// read their records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Standing {
     /// The highest trust class of the evidence that contains the vertex.
@@ -19,18 +19,10 @@ pub struct Standing {
 }
 
 impl Standing {
-    /// The standing of a vertex with this row.
-    #[must_use]
-    pub fn of(row: &VertexRow, rules: &Rules) -> Self {
-        let has_login = row.neighbours.keys().any(|rank| rules.namespace(*rank).exclusive);
-        let flags = [
-            (CLAIMS, !row.claims.is_empty()),
-            (MAILS, !row.mails.is_empty()),
-            (FACTS, !row.facts.is_empty()),
-            (LOGIN, has_login),
-        ];
+    pub(crate) fn new(trust: Trust, [claims, mails, facts, login]: [bool; 4]) -> Self {
+        let flags = [(CLAIMS, claims), (MAILS, mails), (FACTS, facts), (LOGIN, login)];
         let set = flags.into_iter().filter_map(|(flag, is_set)| is_set.then_some(flag));
-        Self { trust: row.trust(), flags: set.sum() }
+        Self { trust, flags: set.sum() }
     }
 
     /// Whether a claim connects it with another vertex.

@@ -89,5 +89,5 @@ fn standing<E>(
         return Ok(known.standings[at]);
     }
     let rules = graph.rules;
-    Ok(graph.vertex(vertex)?.map(|row| Standing::of(row, rules)))
+    Ok(graph.vertex(vertex)?.map(|row| rules.standing(row)))
 }

@@ -179,7 +179,7 @@ impl ReadContext<'_> {
     fn standing(&self, vertex: KeyId, view: &ProfileView) -> Result<Standing, Error> {
         match view.standings.get(&vertex) {
             Some(standing) => Ok(*standing),
-            None => Ok(Standing::of(&*self.vertex_row(vertex)?, &self.serving_rules().rules)),
+            None => Ok(self.serving_rules().rules.standing(&*self.vertex_row(vertex)?)),
         }
     }
 

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use self::held_vertex::HeldVertex;
 use crate::model::{
     Effects, Evidence, EvidenceChange, EvidenceIdentifier, IdentifierId, KeyId, MatchingKey, Rank,
-    Reader, RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Standing, Table, Vertex,
+    Reader, RevokedRow, Row, RowKey, RowPrefix, RowValue, Rules, SourceId, Table, Vertex,
     VertexRow,
 };
 use crate::store::bonds::{Bonds, End};
@@ -130,7 +130,7 @@ impl<'a, E> Graph<'a, E> {
 
     /// The holders of the vertices whose standing the command has changed.
     pub(crate) fn holders_of_changed_standings(&self) -> Vec<KeyId> {
-        let standing = |row: Option<&VertexRow>| row.map(|row| Standing::of(row, self.rules));
+        let standing = |row: Option<&VertexRow>| row.map(|row| self.rules.standing(row));
         let mut holders = Vec::new();
         for held in self.vertices.borrow().values().filter(|held| held.changed.is_some()) {
             let [old, new] = [held.stored.as_deref(), held.now()].map(|one| one?.row());

@@ -20,6 +20,7 @@ fn back_dated_days_do_not_grow_for_ever() {
     // With these days the evidence has left its vertices, which costs further reads from then on.
     const SPILLED: u32 = 600;
     (0..SPILLED).for_each(|number| day.observe(piece(number)));
+    day.assert_within(&[day.cost], &bounds);
     day.stream(2 * days - SPILLED, |number| piece(SPILLED + number), &bounds);
     for (_, row) in day.world.memory.rows() {
         if let RowValue::Evidence(evidence) = row {
